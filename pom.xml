@@ -24,7 +24,9 @@
         <module>simulator</module>
         <module>bench</module>
         <module>console</module>
+        <module>launcher</module>
         <module>deploy</module>
+        <module>e2e</module>
     </modules>
 
     <properties>
@@ -126,6 +128,11 @@
             <dependency>
                 <groupId>io.gantry</groupId>
                 <artifactId>console</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.gantry</groupId>
+                <artifactId>launcher</artifactId>
                 <version>${project.version}</version>
             </dependency>
 

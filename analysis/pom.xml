@@ -18,8 +18,7 @@
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
-            <artifactId>deploy</artifactId>
-            <version>${project.version}</version>
+            <artifactId>launcher</artifactId>
         </dependency>
         <!-- The libraries that only the tests of one module use. -->
         <dependency>

@@ -15,8 +15,9 @@
 
     <modules>
         <module>platform</module>
-        <module>services</module>
+        <module>infrastructure-services</module>
         <module>ecs</module>
+        <module>managed-services</module>
         <module>node</module>
     </modules>
 

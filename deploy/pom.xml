@@ -10,7 +10,8 @@
     </parent>
 
     <artifactId>deploy</artifactId>
-    <name>Gantry deployment</name>
+    <packaging>pom</packaging>
+    <name>Gantry distribution</name>
 
     <properties>
         <distribution>${project.build.directory}/gantry</distribution>
@@ -19,45 +20,7 @@
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
-            <artifactId>common</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.gantry</groupId>
-            <artifactId>control-plane</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.gantry</groupId>
-            <artifactId>worker</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.gantry</groupId>
-            <artifactId>simulator</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.gantry</groupId>
-            <artifactId>bench</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.gantry</groupId>
-            <artifactId>console</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>ch.qos.logback</groupId>
-            <artifactId>logback-classic</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>url-connection-client</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.testcontainers</groupId>
-            <artifactId>testcontainers</artifactId>
-            <scope>test</scope>
+            <artifactId>launcher</artifactId>
         </dependency>
     </dependencies>
 
@@ -87,44 +50,6 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <configuration>
-                    <outputDirectory>${distribution}/lib</outputDirectory>
-                    <finalName>gantry</finalName>
-                    <archive>
-                        <manifest>
-                            <mainClass>io.gantry.launcher.Main</mainClass>
-                            <addClasspath>true</addClasspath>
-                            <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-                        </manifest>
-                        <manifestEntries>
-                            <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                        </manifestEntries>
-                    </archive>
-                </configuration>
-                <executions>
-                    <execution>
-                        <!-- With no more libraries than a worker has: Java keeps an index of each in memory. -->
-                        <id>worker</id>
-                        <goals>
-                            <goal>jar</goal>
-                        </goals>
-                        <configuration>
-                            <classifier>worker</classifier>
-                            <archive>
-                                <manifest>
-                                    <addClasspath>false</addClasspath>
-                                </manifest>
-                                <manifestEntries>
-                                    <Class-Path>worker-${project.version}.jar bench-${project.version}.jar</Class-Path>
-                                </manifestEntries>
-                            </archive>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
@@ -135,6 +60,7 @@
                         </goals>
                         <configuration>
                             <includeScope>runtime</includeScope>
+                            <excludeArtifactIds>launcher</excludeArtifactIds>
                             <outputDirectory>${distribution}/lib</outputDirectory>
                         </configuration>
                     </execution>
@@ -159,6 +85,7 @@
                             <excludedGroups>^io\.gantry$</excludedGroups>
                             <failOnMissing>true</failOnMissing>
                             <force>true</force>
+                            <acceptPomPackaging>true</acceptPomPackaging>
                         </configuration>
                     </execution>
                 </executions>
@@ -180,6 +107,14 @@
                                     <directory>src/main/dist</directory>
                                 </resource>
                                 <resource>
+                                    <directory>../launcher/target</directory>
+                                    <includes>
+                                        <include>gantry.jar</include>
+                                        <include>gantry-worker.jar</include>
+                                    </includes>
+                                    <targetPath>lib</targetPath>
+                                </resource>
+                                <resource>
                                     <directory>../console/target/classes/console</directory>
                                     <includes>
                                         <include>THIRD-PARTY-console.txt</include>
@@ -191,93 +126,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <systemPropertyVariables>
-                        <logback.configurationFile>logback-test.xml</logback.configurationFile>
-                    </systemPropertyVariables>
-                </configuration>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-failsafe-plugin</artifactId>
-                <configuration>
-                    <argLine>${test.jvm}</argLine>
-                    <systemPropertyVariables>
-                        <logback.configurationFile>logback-test.xml</logback.configurationFile>
-                        <gantry.distribution>${distribution}</gantry.distribution>
-                        <gantry.script>${project.basedir}/../gantry</gantry.script>
-                        <!-- What is sent twice behind the SDK's back nobody can account for. -->
-                        <sun.net.http.retryPost>false</sun.net.http.retryPost>
-                    </systemPropertyVariables>
-                    <!-- Testcontainers' reaper and its checks would pull images from a registry. -->
-                    <environmentVariables>
-                        <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-                        <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
-                        <!-- Where ports are published, also if this runs in a container itself. -->
-                        <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
-                    </environmentVariables>
-                </configuration>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>integration-test</goal>
-                            <goal>verify</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- The tests of stacks mostly wait for their clients to poll, so they run beside other tests.
-                 In other suites they cannot, because they restart the shared installation there. -->
-            <id>default-suite</id>
-            <activation>
-                <property>
-                    <name>!groups</name>
-                </property>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <configuration>
-                            <properties>
-                                <configurationParameters>
-                                    junit.jupiter.execution.parallel.enabled=true
-                                    junit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL
-                                    junit.jupiter.execution.parallel.config.strategy=fixed
-                                    junit.jupiter.execution.parallel.config.fixed.parallelism=3
-                                    junit.jupiter.execution.parallel.config.fixed.max-pool-size=3
-                                </configurationParameters>
-                            </properties>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- A build that skips the tests altogether makes no test-jar either. -->
-            <id>with-tests</id>
-            <activation>
-                <property>
-                    <name>!maven.test.skip</name>
-                </property>
-            </activation>
-            <dependencies>
-                <dependency>
-                    <groupId>io.gantry</groupId>
-                    <artifactId>common</artifactId>
-                    <type>test-jar</type>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
-        </profile>
-    </profiles>
 </project>

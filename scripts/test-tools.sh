@@ -69,7 +69,7 @@ install_browser() {
 }
 
 install_javascript_sdk() {
-    install_node_modules 'the SDK for JavaScript' deploy/src/test/clients deploy/target/clients
+    install_node_modules 'the SDK for JavaScript' e2e/src/test/clients e2e/target/clients
 }
 
 install_session_manager() {

@@ -62,14 +62,14 @@ lint_scripts() {
 lint_python() {
     require_commands pyflakes3:pyflakes3
     command -v pyflakes3 >/dev/null || return 0
-    find deploy/src/test/clients worker/src/test/clients -name '*.py' -print | grep -vxFf scripts/unchecked-scripts.txt | xargs pyflakes3
+    find e2e/src/test/clients worker/src/test/clients -name '*.py' -print | grep -vxFf scripts/unchecked-scripts.txt | xargs pyflakes3
 }
 
 # Runs tsc on the console's source, and ESLint on its source and tests and on the CDK apps.
 check_console() {
     [ -x console/node_modules/.bin/eslint ] || return 0
     (cd console && npm run check) || return
-    console/node_modules/.bin/eslint -c console/eslint.config.js deploy/src/test/cdk/*.js examples/{cdk,notes}/*.js
+    console/node_modules/.bin/eslint -c console/eslint.config.js e2e/src/test/cdk/*.js examples/{cdk,notes}/*.js
 }
 
 # Lists the skipped tests that are not expected to be skipped. In CI they fail the run.

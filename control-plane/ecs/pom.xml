@@ -15,7 +15,7 @@
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
-            <artifactId>control-plane-services</artifactId>
+            <artifactId>control-plane-infrastructure-services</artifactId>
             <version>${project.version}</version>
         </dependency>
     </dependencies>

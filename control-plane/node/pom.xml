@@ -20,7 +20,7 @@
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
-            <artifactId>control-plane-ecs</artifactId>
+            <artifactId>control-plane-managed-services</artifactId>
             <version>${project.version}</version>
         </dependency>
         <dependency>

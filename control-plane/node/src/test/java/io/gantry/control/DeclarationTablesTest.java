@@ -57,7 +57,7 @@ final class DeclarationTablesTest {
                 }
             }
         }
-        assertCurrent("deploy/src/main/resources/io/gantry/launcher/check/members.tsv", text);
+        assertCurrent("launcher/src/main/resources/io/gantry/launcher/check/members.tsv", text);
     }
 
     @Test
@@ -96,7 +96,7 @@ final class DeclarationTablesTest {
                     .forEach(pattern -> text.append(pattern.indent(12)));
         }
         assertCurrent(
-                "control-plane/services/src/main/java/io/gantry/control/services/iam/core/ReadActions.java",
+                "control-plane/infrastructure-services/src/main/java/io/gantry/control/services/iam/core/ReadActions.java",
                 """
             package io.gantry.control.services.iam.core;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the table of {@code gantry check} from promising what a node does not serve. */
 class TerraformTypesTest {
     private static final Path TABLE =
-            Path.of("../../deploy/src/main/resources/io/gantry/launcher/check/terraform-types.txt");
+            Path.of("../../launcher/src/main/resources/io/gantry/launcher/check/terraform-types.txt");
 
     @Test
     void aNodeServesTheOperationOfEveryType() throws IOException {

@@ -81,8 +81,8 @@ final class DockerFirelensTest {
 
     private static AcsContainer router() throws IOException {
         return AcsContainer.of("router", Engine.IMAGE)
-                .command(List.of(
-                        "/usr/bin/perl", "-e", Files.readString(Path.of("../deploy/src/test/firelens/router.pl"))))
+                .command(
+                        List.of("/usr/bin/perl", "-e", Files.readString(Path.of("../e2e/src/test/firelens/router.pl"))))
                 .mountPoints(PERL_DIRECTORIES.stream()
                         .map(name -> new AcsContainer.MountPoint(name, '/' + name, true))
                         .toList())

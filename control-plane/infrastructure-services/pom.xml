@@ -9,8 +9,8 @@
         <version>0.3.0</version>
     </parent>
 
-    <artifactId>control-plane-services</artifactId>
-    <name>Gantry control plane: services</name>
+    <artifactId>control-plane-infrastructure-services</artifactId>
+    <name>Gantry control plane: infrastructure services</name>
 
     <dependencies>
         <dependency>

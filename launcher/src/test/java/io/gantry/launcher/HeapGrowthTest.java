@@ -21,7 +21,7 @@ class HeapGrowthTest {
     void theYoungGenerationBeginsSmallAndGrowsWith(String cause) throws Exception {
         Process busy = new ProcessBuilder(
                         Distribution.java().toString(),
-                        "@" + Path.of("src/main/dist/jvm/control-plane.args"),
+                        "@" + Path.of("../deploy/src/main/dist/jvm/control-plane.args"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Busy.class.getName(),

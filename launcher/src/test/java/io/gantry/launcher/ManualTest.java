@@ -41,7 +41,7 @@ class ManualTest {
 
     @Test
     void thePackagedManualsLinksResolve(@TempDir Path target) throws Exception {
-        Process copy = new ProcessBuilder("package/manual.sh", target.toString())
+        Process copy = new ProcessBuilder("../deploy/package/manual.sh", target.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(copy.getInputStream().readAllBytes(), UTF_8);

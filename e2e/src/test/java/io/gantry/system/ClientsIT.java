@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Isolated("Its own installation needs both cores.")
 final class ClientsIT {
     private static final long LIMIT_SECONDS = 120;
-    private static final Path SCRIPTS = beside("gantry.script", "deploy/src/test/clients");
+    private static final Path SCRIPTS = Path.of("src/test/clients").toAbsolutePath();
 
     /** Where {@code gantry test} installs what comes from npm. */
-    private static final Path MODULES = beside("gantry.distribution", "clients");
+    private static final Path MODULES = Path.of("target/clients").toAbsolutePath();
 
     @TempDir
     private static Path directory = Path.of("");
@@ -78,10 +78,6 @@ final class ClientsIT {
         private Path output() {
             return directory.resolve(name() + ".txt");
         }
-    }
-
-    private static Path beside(String property, String name) {
-        return Path.of(System.getProperty(property)).toAbsolutePath().resolveSibling(name);
     }
 
     @BeforeAll

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class SerialFilterTest {
     private static Object copy(Object value) throws Exception {
-        String pattern = Files.readAllLines(Path.of("src/main/dist/jvm/control-plane.args")).stream()
+        String pattern = Files.readAllLines(Path.of("../deploy/src/main/dist/jvm/control-plane.args")).stream()
                 .filter(line -> line.startsWith("-Djdk.serialFilter="))
                 .findFirst()
                 .orElseThrow()

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.gantry</groupId>
+        <artifactId>control-plane-parent</artifactId>
+        <version>0.3.0</version>
+    </parent>
+
+    <artifactId>control-plane-managed-services</artifactId>
+    <name>Gantry control plane: managed services</name>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.gantry</groupId>
+            <artifactId>control-plane-ecs</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+    </dependencies>
+</project>
