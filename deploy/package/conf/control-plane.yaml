@@ -13,7 +13,7 @@ peers:
   - n2=10.0.0.2
   - n3=10.0.0.3
 
-# Instead of peers, for a node that is to be added to a control plane that is there: members to
+# Instead of peers, for a node that is to be added to a control plane that is there: nodes to
 # ask, and where this node itself is. It waits until "gantry members add" names it.
 #join:
 #  - 10.0.0.1:8700

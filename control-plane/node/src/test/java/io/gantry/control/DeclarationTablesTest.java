@@ -69,7 +69,7 @@ final class DeclarationTablesTest {
 
             Gantry serves these operations; any other gets an error that names it. The tables list the request members that are not simply acted on.
             A *rejected* member gives an error unless it is empty or false. One *without effect* is accepted, but has no meaning on your own machines.
-            [API](API.md) has more detail for ECS.
+            The [ECS API reference](ecs-api.md) has more detail for ECS.
             """.formatted(GENERATED));
         for (var service : services.entrySet()) {
             String names = service.getValue().stream().map(Operation::name).collect(joining(", "));
@@ -77,7 +77,7 @@ final class DeclarationTablesTest {
             String rows = exceptionRows(service.getValue());
             text.append(rows.isEmpty() ? "" : "\n| operations | members | treatment |\n|---|---|---|\n" + rows);
         }
-        assertCurrent("docs/start/operations.md", text);
+        assertCurrent("docs/reference/operations.md", text);
     }
 
     @Test

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The manual's table of quotas is generated from the schema. */
+/** The manual's table of quotas, which ends its page, is generated from the schema. */
 class QuotaTableTest {
-    private static final Path PAGE = Path.of("../../docs/limits.md");
+    private static final Path PAGE = Path.of("../../docs/reference/quotas.md");
     private static final String HEADER = "| name | default | counted in | error |\n|---|---|---|---|\n";
 
     @Test
@@ -20,7 +20,7 @@ class QuotaTableTest {
         String page = Files.readString(PAGE);
         assertThat(page).containsOnlyOnce(HEADER);
         int start = page.indexOf(HEADER) + HEADER.length();
-        String current = page.substring(0, start) + rows() + page.substring(page.indexOf("\n\n", start) + 1);
+        String current = page.substring(0, start) + rows();
         if ("write".equals(System.getProperty("gantry.quotas"))) {
             Files.writeString(PAGE, current);
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * No member of a request is ignored. Every member that the model of ECS has is acted on, or kept and shown for a
- * reason, or refused by its name; {@code docs/start/API.md} lists them all. It is made by
+ * reason, or refused by its name; {@code docs/reference/ecs-api.md} lists them all. It is made by
  *
  * <pre>
  * mvn -pl control-plane/node -am test -Dtest=MembersTest -Dsurefire.failIfNoSpecifiedTests=false \
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * </pre>
  */
 class MembersTest {
-    private static final Path TABLE = Path.of("../../docs/start/API.md");
+    private static final Path TABLE = Path.of("../../docs/reference/ecs-api.md");
 
     private static final MemberTable MEMBERS = new MemberTable();
 
