@@ -4,13 +4,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a run.
+ * The result of a run.
  *
- * @param failure what went wrong that must not; null if nothing did
+ * @param failure the invariant violation or bug that ended the run; null if it passed
  * @param simulated how much time passed in the run, up to the failure if there was one
- * @param events how many things happened
- * @param commands how many the log took
- * @param print a number that is the same whenever the same has happened
+ * @param events the number of events executed
+ * @param commands the number of commands applied
+ * @param print a checksum of the trace, equal for identical runs
  */
 public record Outcome(@Nullable Throwable failure, Duration simulated, long events, long commands, String print) {
 

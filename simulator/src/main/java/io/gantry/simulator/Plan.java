@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Everything that a run is made of. Two runs of the same plan do the same, event by event.
+ * The inputs of a run. Two runs of the same plan are identical, event by event.
  *
- * @param seed of all chance in the run
- * @param nodes of the control plane, from 1 on
- * @param workers machines with tasks, from 1 on
- * @param thinking between two calls of a user, on average
- * @param length of the time in which things go wrong; afterwards all is mended
+ * @param seed of all randomness in the run
+ * @param nodes the number of nodes, at least 1
+ * @param workers the number of workers, at least 1
+ * @param thinkTime the average time between two calls of a user
+ * @param length of the period with faults; afterwards all are healed
  * @param log how much of the log nodes keep
  */
 public record Plan(
@@ -40,19 +40,19 @@ public record Plan(
     }
 
     /**
-     * What all runs of a series have in common.
+     * The parameters that all runs of a series share.
      *
      * @param nodes of the control plane; 0 to leave it to the seed, like the other numbers
-     * @param length of the time in which things go wrong
-     * @param faultsPerMinute on average, while it is busy
+     * @param length of the period with faults
+     * @param faultsPerMinute on average, during busy periods
      */
     public record Shape(Scenario scenario, int nodes, int workers, int users, Duration length, double faultsPerMinute) {
 
-        /** A few minutes with anything that may go wrong. */
+        /** Five minutes with any kind of fault. */
         public static final Shape USUAL = new Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(5), 2);
     }
 
-    /** The run that a seed stands for. */
+    /** Derives a plan from a seed. */
     public static Plan of(long seed, Shape shape) {
         var random = new SplittableRandom(seed);
         int nodes = shape.nodes() > 0 ? shape.nodes() : 1 + 2 * random.nextInt(3);
@@ -70,7 +70,9 @@ public record Plan(
                 faults(shape, random));
     }
 
-    /** Of the kinds that there are, each run has some: two faults that would hide each other are then often apart. */
+    /**
+     * Each run uses a random subset of the fault kinds, so that faults that would mask each other often occur apart.
+     */
     private static List<Fault> faults(Shape shape, SplittableRandom random) {
         List<FaultKind> kinds = new ArrayList<>();
         for (FaultKind kind : shape.scenario().kinds()) {
@@ -110,7 +112,7 @@ public record Plan(
         return new Plan(seed, nodes, workers, users, thinking, length, log, others);
     }
 
-    /** The same run with fewer users, or over earlier. */
+    /** The same run with fewer users or a shorter length. */
     Plan with(int fewerUsers, Duration shorter) {
         return new Plan(seed, nodes, workers, fewerUsers, thinking, shorter, log, faults);
     }

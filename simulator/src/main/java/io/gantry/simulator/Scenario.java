@@ -25,11 +25,11 @@ import static io.gantry.simulator.fault.FaultKind.ZONE_LOST;
 import io.gantry.simulator.fault.FaultKind;
 import java.util.List;
 
-/** What may go wrong in a run. */
+/** The kinds of faults that a run may inject. */
 public enum Scenario {
-    /** Anything at all; each run has some of it. */
+    /** All kinds; each run uses a subset. */
     ALL(FaultKind.values()),
-    /** Nothing. */
+    /** No faults. */
     CALM,
     LEADER_LOSS(NODE_KILLED, NODE_WITHOUT_POWER, NODE_PAUSED),
     WORKER_LOSS(WORKER_KILLED, WORKER_WITHOUT_POWER, WORKER_PAUSED, CONTAINERS_KILLED),

@@ -7,13 +7,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/** Runs one seed after the other, a few at the same time. */
+/** Runs a range of seeds, several in parallel. */
 public final class Series {
     private final Plan.Shape shape;
     private final int parallel;
 
     /**
-     * A series that has not begun.
+     * Creates the runner.
      *
      * @param parallel how many runs at the same time; one per processor is best
      */
@@ -23,7 +23,7 @@ public final class Series {
     }
 
     /**
-     * Runs all seeds, and tells of each in the order in which they end.
+     * Runs all seeds, and reports each in order of completion.
      *
      * @param first inclusive
      * @param last inclusive

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Looks for a smaller run that goes wrong as well: over earlier, with fewer users and faults. What is left out changes
- * what chance makes of the rest, so the failure may be another one; it is one all the same.
+ * Searches for a smaller failing run: shorter, with fewer users and faults. Removing anything changes the later random
+ * draws, so the smaller run may fail in a different way.
  */
 public final class Shrinker {
     private final Function<Plan, Outcome> simulation;
@@ -17,9 +17,9 @@ public final class Shrinker {
     private int runs;
 
     /**
-     * Has not tried anything.
+     * Creates a shrinker that runs real simulations.
      *
-     * @param progress is told what was found, in words
+     * @param progress receives a line for each smaller failing run
      */
     public Shrinker(Consumer<String> progress) {
         this(plan -> new Simulation(plan, line -> {}).run(), progress);
@@ -30,32 +30,28 @@ public final class Shrinker {
         this.progress = progress;
     }
 
-    /** A run and what came of it. */
+    /** A plan and its outcome. */
     public record Found(Plan plan, Outcome outcome) {}
 
     /**
-     * The smallest run that was found within so many tries.
+     * The smallest failing run found within {@code maxRuns} simulations.
      *
-     * @param failed a run that went wrong
+     * @param failed a run that failed
      */
-    public Found shrink(Found failed, int most) {
+    public Found shrink(Found failed, int maxRuns) {
         Found best = withoutTheRest(failed);
         boolean smaller = true;
-        while (smaller && runs < most) {
+        while (smaller && runs < maxRuns) {
             smaller = false;
             for (Plan next : smallerThan(best.plan())) {
-                if (runs >= most) {
+                if (runs >= maxRuns) {
                     break;
                 }
                 Found found = tried(next);
                 if (!found.outcome().isGood()) {
                     best = withoutTheRest(found);
                     smaller = true;
-                    progress.accept("%d users, %d faults, fails after %d s"
-                            .formatted(
-                                    best.plan().users(),
-                                    best.plan().faults().size(),
-                                    best.outcome().simulated().toSeconds()));
+                    progress.accept(summary(best));
                     break;
                 }
             }
@@ -63,12 +59,20 @@ public final class Shrinker {
         return best;
     }
 
+    private static String summary(Found found) {
+        return "%d users, %d faults, fails after %d s"
+                .formatted(
+                        found.plan().users(),
+                        found.plan().faults().size(),
+                        found.outcome().simulated().toSeconds());
+    }
+
     private Found tried(Plan plan) {
         runs++;
         return new Found(plan, simulation.apply(plan));
     }
 
-    /** What would have come after the failure does not matter. */
+    /** Drops the faults that begin after the failure. */
     private static Found withoutTheRest(Found found) {
         long end = found.outcome().simulated().toMillis();
         List<Fault> before = found.plan().faults().stream()
@@ -77,7 +81,7 @@ public final class Shrinker {
         return new Found(found.plan().with(before), found.outcome());
     }
 
-    /** Half of the faults first, then fewer and fewer; then users and time. */
+    /** Candidates without half of the faults, then without ever smaller parts; then with fewer users and less time. */
     private static List<Plan> smallerThan(Plan plan) {
         var smaller = new ArrayList<Plan>();
         List<Fault> faults = plan.faults();

@@ -31,15 +31,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: an installation is founded, users are busy, things go wrong, then all is mended and must be well after a
- * while.
+ * Executes one run: starts an installation, applies load and faults, heals all faults and checks that the installation
+ * converges.
  */
 public final class Simulation {
     private static final String CLUSTER = "default";
     private static final int ZONES = 3;
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** Whatever exceeds that goes round in circles. */
+    /** More events in one simulated second indicate a livelock. */
     private static final int MOST_PER_SECOND = 1_000_000;
 
     private static final Duration PATIENCE = Duration.ofMinutes(30);
@@ -56,18 +56,18 @@ public final class Simulation {
     private @Nullable Throwable failure;
 
     /**
-     * A run that has not begun.
+     * Prepares a run with the default policy.
      *
-     * @param diary is told line by line what happens, with the time
+     * @param trace receives the trace, one timestamped line at a time
      */
-    public Simulation(Plan plan, Consumer<String> diary) {
-        this(plan, Policy.DEFAULT, diary);
+    public Simulation(Plan plan, Consumer<String> trace) {
+        this(plan, Policy.DEFAULT, trace);
     }
 
-    /** The same for an installation with other settings. */
-    public Simulation(Plan plan, Policy policy, Consumer<String> diary) {
+    /** Prepares a run with the given policy. */
+    public Simulation(Plan plan, Policy policy, Consumer<String> trace) {
         this.plan = plan;
-        this.diary = diary;
+        this.diary = trace;
         var random = new SplittableRandom(plan.seed());
         this.world = new World(random.split(), plan.nodes(), plan.log(), new Onlooker());
         this.answers = new AnswersAgree(world.agenda()::nowNanos);
@@ -115,20 +115,20 @@ public final class Simulation {
         public void toldToStop(String task) {
             try {
                 checks.toldToStop(task);
-            } catch (Broken broken) {
-                bug(broken);
+            } catch (Broken thrown) {
+                bug(thrown);
             }
         }
     }
 
     private void note(String line) {
-        Agenda agenda = world.agenda();
-        String text = "%12.6f %s".formatted(agenda.nowNanos() / 1e9, line);
+        Agenda eventQueue = world.agenda();
+        String text = "%12.6f %s".formatted(eventQueue.nowNanos() / 1e9, line);
         print.update(text.getBytes(StandardCharsets.UTF_8));
         diary.accept(text);
     }
 
-    /** Runs to the end, or to the first thing that is wrong. */
+    /** Runs to the end, or to the first failure. */
     public Outcome run() {
         try {
             begin();
@@ -137,19 +137,19 @@ public final class Simulation {
             new Troublemaker(world, this::note).mendAll();
             note("all faults are healed");
             settle();
-        } catch (RuntimeException | AssertionError broken) {
-            failure = failure == null ? broken : failure;
+        } catch (RuntimeException | AssertionError thrown) {
+            failure = failure == null ? thrown : failure;
         }
-        Agenda agenda = world.agenda();
+        Agenda eventQueue = world.agenda();
         long commands = commands();
         if (failure != null) {
             note("failed: " + failure.getMessage());
         }
-        print.update(HexFormat.of().toHexDigits(agenda.happened()).getBytes(StandardCharsets.UTF_8));
+        print.update(HexFormat.of().toHexDigits(eventQueue.happened()).getBytes(StandardCharsets.UTF_8));
         return new Outcome(
                 failure,
-                Duration.ofNanos(agenda.nowNanos()),
-                agenda.happened(),
+                Duration.ofNanos(eventQueue.nowNanos()),
+                eventQueue.happened(),
                 commands,
                 HexFormat.of().toHexDigits((int) print.getValue()));
     }
@@ -166,44 +166,44 @@ public final class Simulation {
         for (WorkerMachine machine : world.workers()) {
             world.agenda().after(Duration.ofSeconds(2).toNanos(), machine::start);
         }
-        var troublemaker = new Troublemaker(world, this::note);
-        plan.faults().forEach(troublemaker::plan);
+        var injector = new Troublemaker(world, this::note);
+        plan.faults().forEach(injector::plan);
         world.agenda().after(Duration.ofSeconds(10).toNanos(), users::begin);
     }
 
     private void live(long endNanos) {
-        Agenda agenda = world.agenda();
-        long look = agenda.happened() + MOST_PER_SECOND;
-        long begun = agenda.nowNanos();
-        while (failure == null && agenda.next(endNanos)) {
-            if (agenda.happened() == look) {
-                if (agenda.nowNanos() - begun < SECOND_NANOS) {
+        Agenda eventQueue = world.agenda();
+        long nextCheck = eventQueue.happened() + MOST_PER_SECOND;
+        long begun = eventQueue.nowNanos();
+        while (failure == null && eventQueue.next(endNanos)) {
+            if (eventQueue.happened() == nextCheck) {
+                if (eventQueue.nowNanos() - begun < SECOND_NANOS) {
                     throw new IllegalStateException("what happens leaves no time to pass");
                 }
-                look += MOST_PER_SECOND;
-                begun = agenda.nowNanos();
+                nextCheck += MOST_PER_SECOND;
+                begun = eventQueue.nowNanos();
             }
         }
     }
 
-    /** Waits until there is nothing to complain about; what never ends is the failure. */
+    /** Waits for convergence; a problem that outlasts the timeout fails the run. */
     private void settle() {
-        var well = new EverythingIsWell();
+        var convergence = new EverythingIsWell();
         long end = world.agenda().nowNanos() + PATIENCE.toNanos();
         long limit;
         do {
             live(world.agenda().nowNanos() + LOOK.toNanos());
-            well.look(world);
+            convergence.look(world);
             // A service that starts one task at a time gets twice as long, while it progresses.
-            limit = well.isChanging() ? end + PATIENCE.toNanos() : end;
-        } while (failure == null && world.agenda().nowNanos() < limit && !well.isSo());
+            limit = convergence.isChanging() ? end + PATIENCE.toNanos() : end;
+        } while (failure == null && world.agenda().nowNanos() < limit && !convergence.isSo());
         if (failure == null) {
-            well.check(world);
+            convergence.check(world);
             checks.settled(world);
         }
     }
 
-    /** The state in the end. */
+    /** The final state. */
     public ClusterState state() {
         return ClusterState.of(world.group().running().getFirst().state());
     }

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells in words what the log's commands make of tasks, services and machines. */
+/** Writes a trace line for the changes that commands make to tasks, services and container instances. */
 public final class Story implements Invariant {
     private final World world;
     private final Consumer<String> diary;
 
-    public Story(World world, Consumer<String> diary) {
+    public Story(World world, Consumer<String> trace) {
         this.world = world;
-        this.diary = diary;
+        this.diary = trace;
     }
 
     @Override
@@ -31,7 +31,7 @@ public final class Story implements Invariant {
         step.after().services().forEachChange(services, (key, now) -> tell(services.get(key), now));
     }
 
-    /** The machine that a container instance is. */
+    /** The name of a container instance's simulated machine, or else its id. */
     private String name(WorkerId id) {
         for (WorkerMachine machine : world.workers()) {
             String arn = machine.arn();

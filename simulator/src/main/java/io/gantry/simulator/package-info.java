@@ -1,6 +1,6 @@
 /**
- * Runs whole installations in virtual time, with everything that can go wrong, and looks whether what must hold does.
- * Each run follows from a seed and can be repeated to the last event.
+ * Runs whole installations in virtual time, injects faults and checks invariants. A seed determines each run, so it can
+ * be replayed exactly.
  */
 @NullMarked
 package io.gantry.simulator;

@@ -15,7 +15,7 @@ class ShrinkerTest {
     private static final Duration LENGTH = Duration.ofMinutes(8);
     private final List<String> progress = new ArrayList<>();
 
-    /** Goes wrong when a zone is lost after a clock was wrong, with at least two users. */
+    /** Fails when a zone is lost after a clock was wrong, with at least two users. */
     private static Outcome run(Plan plan) {
         @Nullable Fault clock = first(plan, FaultKind.NODE_CLOCK_WRONG, 0);
         @Nullable Fault zone = clock == null ? null : first(plan, FaultKind.ZONE_LOST, clock.atMillis());
@@ -34,7 +34,7 @@ class ShrinkerTest {
     }
 
     private static Plan plan() {
-        var usual = Plan.of(1, new Plan.Shape(Scenario.CALM, 3, 5, 6, LENGTH, 0));
+        var base = Plan.of(1, new Plan.Shape(Scenario.CALM, 3, 5, 6, LENGTH, 0));
         var faults = new ArrayList<Fault>();
         for (int i = 1; i <= 40; i++) {
             FaultKind kind = switch (i) {
@@ -44,22 +44,22 @@ class ShrinkerTest {
             };
             faults.add(new Fault(i, kind, i * 10_000L, 1_000, i));
         }
-        return usual.with(faults);
+        return base.with(faults);
     }
 
-    private Found shrink(int most) {
-        return new Shrinker(ShrinkerTest::run, progress::add).shrink(new Found(plan(), run(plan())), most);
+    private Found shrink(int maxRuns) {
+        return new Shrinker(ShrinkerTest::run, progress::add).shrink(new Found(plan(), run(plan())), maxRuns);
     }
 
     @Test
     void onlyWhatMattersIsLeft() {
-        Found least = shrink(200);
-        assertThat(least.plan().faults())
+        Found smallest = shrink(200);
+        assertThat(smallest.plan().faults())
                 .extracting(Fault::kind)
                 .containsExactly(FaultKind.NODE_CLOCK_WRONG, FaultKind.ZONE_LOST);
-        assertThat(least.plan().users()).isEqualTo(2);
-        assertThat(least.plan().length()).isLessThan(LENGTH);
-        assertThat(least.outcome().isGood()).isFalse();
+        assertThat(smallest.plan().users()).isEqualTo(2);
+        assertThat(smallest.plan().length()).isLessThan(LENGTH);
+        assertThat(smallest.outcome().isGood()).isFalse();
         assertThat(progress).last().asString().startsWith("2 users, 2 faults");
     }
 

@@ -69,19 +69,19 @@ public final class ScalingSimulation {
                 countAtStep = tasks.size();
                 scaledInAt = Integer.MIN_VALUE;
             }
-            boolean blind = outage && inPhase < OUTAGE_SECONDS;
+            boolean noMetrics = outage && inPhase < OUTAGE_SECONDS;
             int before = tasks.size();
-            step(second, blind);
-            verify(inPhase, before, blind);
+            step(second, noMetrics);
+            verify(inPhase, before, noMetrics);
         }
     }
 
-    private void step(int second, boolean blind) {
+    private void step(int second, boolean noMetrics) {
         long now = ORIGIN_MILLIS + 1_000L * second;
         int serving = (int) tasks.stream().filter(since -> since <= second).count();
         sum += load / serving;
         if (second % SAMPLE_SECONDS == SAMPLE_SECONDS - 1) {
-            if (!blind) {
+            if (!noMetrics) {
                 points.add(
                         new Series.Point(now - 4_000, sum / SAMPLE_SECONDS * random.nextDouble(1 - NOISE, 1 + NOISE)));
             }
@@ -123,12 +123,12 @@ public final class ScalingSimulation {
     }
 
     /** Validates against the true load, which the decision never sees. */
-    private void verify(int inPhase, int before, boolean blind) {
+    private void verify(int inPhase, int before, boolean noMetrics) {
         int count = tasks.size();
         double needed = load / TARGET;
         Broken.unless(count >= min && count <= max, "WithinBounds: %d tasks, not %d to %d", count, min, max);
         if (count < before) {
-            Broken.unless(!blind || inPhase < 30, "NoScaleInWithoutData: to %d tasks", count);
+            Broken.unless(!noMetrics || inPhase < 30, "NoScaleInWithoutData: to %d tasks", count);
             scaledInAt = inPhase;
         }
         if (count > before) {
@@ -141,7 +141,7 @@ public final class ScalingSimulation {
                     count,
                     needed);
         }
-        if (inPhase == 15 && !blind && countAtStep < max && needed > 1.3 * countAtStep) {
+        if (inPhase == 15 && !noMetrics && countAtStep < max && needed > 1.3 * countAtStep) {
             Broken.unless(count > countAtStep, "ScalesOutInTime: still %d tasks where %.1f are needed", count, needed);
         }
         if (inPhase == PHASE_SECONDS - 1 && !outage) {

@@ -58,15 +58,16 @@ final class AddressesAreUnique implements Invariant {
         Task holder = previous == null ? null : state.tasks().get(previous);
         if (holder != null) {
             unless(
-                    !holder.alive()
-                            && running.stream()
-                                    .noneMatch(each ->
-                                            each.taskId().equals(holder.id().toString())),
+                    !holder.alive() && !hasRunningContainer(holder),
                     "task %s got %s, which task %s still uses",
                     task.id(),
                     attachment.privateIp(),
                     holder.id());
         }
+    }
+
+    private boolean hasRunningContainer(Task task) {
+        return running.stream().anyMatch(each -> each.taskId().equals(task.id().toString()));
     }
 
     @Override

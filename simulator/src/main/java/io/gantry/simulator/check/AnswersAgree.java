@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Whichever node answers, users see what a single copy of the data would show them: each call has taken effect at one
- * moment between its beginning and its end.
+ * Checks that calls are linearizable, whichever node answers: each takes effect at one moment between its start and its
+ * end.
  */
 public final class AnswersAgree implements Invariant {
 
-    /** What a register holds that nobody has written yet. */
+    /** The value of a register before its first write. */
     public static final String NOTHING = "";
 
     private final Recorder<Action<String>, String> registers;
 
-    /** Has seen no call yet. */
+    /** Creates the check with an empty history. */
     public AnswersAgree(LongSupplier nanoTime) {
         registers = new Recorder<>(nanoTime);
     }
 
-    /** To be told of every call that reads or writes a register; each value is written once. */
+    /** The recorder for every call that reads or writes a register; each value must be written only once. */
     public Recorder<Action<String>, String> registers() {
         return registers;
     }

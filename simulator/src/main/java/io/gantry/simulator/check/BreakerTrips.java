@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
 /**
- * The circuit breaker with ECS's usual threshold: half of the desired tasks, but at least 3 and at most 200 failures.
- * It trips then, and not before.
+ * Checks that the circuit breaker trips exactly at ECS's default threshold: half of the desired tasks, but at least 3
+ * and at most 200 failures.
  */
 final class BreakerTrips implements Invariant {
 

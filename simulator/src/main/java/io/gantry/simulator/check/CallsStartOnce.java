@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A call starts no more tasks than it asks for, however often it is sent. Users say in {@code startedBy} how many that
- * are.
+ * Checks that a call starts no more tasks than it asks for, however often it is sent. Users encode that limit in
+ * {@code startedBy}.
  */
 public final class CallsStartOnce implements Invariant {
     private static final String MOST = "/most-";
@@ -16,12 +16,12 @@ public final class CallsStartOnce implements Invariant {
     private final Map<String, Integer> started = new HashMap<>();
 
     /**
-     * What a user says that starts tasks.
+     * The {@code startedBy} value that encodes a call's limit.
      *
      * @param call a name that no other call has
      */
-    public static String startedBy(String call, int most) {
-        return call + MOST + most;
+    public static String startedBy(String call, int limit) {
+        return call + MOST + limit;
     }
 
     @Override
@@ -35,11 +35,11 @@ public final class CallsStartOnce implements Invariant {
 
     private void count(Task task) {
         String by = task.startedBy();
-        int mostAt = by == null ? -1 : by.indexOf(MOST);
-        if (by != null && mostAt >= 0) {
-            int most = Integer.parseInt(by.substring(mostAt + MOST.length()));
+        int markerAt = by == null ? -1 : by.indexOf(MOST);
+        if (by != null && markerAt >= 0) {
+            int limit = Integer.parseInt(by.substring(markerAt + MOST.length()));
             int now = started.merge(by, 1, Integer::sum);
-            unless(now <= most, "%s has started %d tasks", by, now);
+            unless(now <= limit, "%s has started %d tasks", by, now);
         }
     }
 }

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All invariants of a run. The first that does not hold ends it, with the run's own time and place. */
+/** Runs all invariants. The first violation ends the run. */
 public final class Checks {
     private final List<Invariant> invariants = new ArrayList<>();
     private final ReplicasAgree replicas = new ReplicasAgree();
     private long furthest;
 
     /**
-     * Looks at what always holds.
+     * Creates the standard invariants.
      *
-     * @param first look before these
+     * @param first are checked before the standard ones
      */
     public Checks(List<Invariant> first) {
         invariants.addAll(first);
@@ -74,8 +74,8 @@ public final class Checks {
         for (Invariant invariant : invariants) {
             try {
                 check.accept(invariant);
-            } catch (Broken broken) {
-                throw broken.named(invariant.getClass().getSimpleName());
+            } catch (Broken violation) {
+                throw violation.named(invariant.getClass().getSimpleName());
             }
         }
     }

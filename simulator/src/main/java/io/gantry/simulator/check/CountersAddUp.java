@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.List;
 
-/** Counters and indexes say what a count from scratch says. Looked at now and then. */
+/** Checks periodically that counters and indexes match a full recount. */
 final class CountersAddUp implements Invariant {
     private static final long EVERY = 64;
 

@@ -5,7 +5,7 @@ import static io.gantry.simulator.rule.Broken.unless;
 import io.gantry.control.kernel.state.Command.Tick;
 import io.gantry.control.kernel.state.Deadline;
 
-/** What was due is done once the clock has struck, and not again and again. */
+/** Checks that a tick removes the earliest deadline once it is due, so that it does not fire repeatedly. */
 final class DeadlinesPass implements Invariant {
     @Override
     public void applied(Step step) {

@@ -11,7 +11,7 @@ import io.gantry.worker.core.ContainerKey;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Nothing of a task begins after the cluster has taken it for ended. */
+/** Checks that no container of a task starts after the control plane has recorded the task as ended. */
 final class EndedTasksStay implements Invariant {
     private final Set<String> ended = new HashSet<>();
 
@@ -24,14 +24,14 @@ final class EndedTasksStay implements Invariant {
         });
     }
 
-    /** A lost worker goes on with the tasks that are not fenced. */
+    /** A lost worker keeps running the tasks that are not fenced. */
     private static boolean isLostUnfenced(Step step, Task task) {
         Task was = step.before().tasks().get(task.id());
         DisconnectPolicy loss = task.loss();
         return loss != null && loss.kept() && (step.command() instanceof LoseWorker || (was != null && was.lost()));
     }
 
-    /** A machine that was taken away by force may go on as it likes. */
+    /** A container instance that was deregistered by force is exempt. */
     private static boolean isThere(ClusterState state, Task task) {
         Worker worker = state.workers().get(task.worker());
         return worker != null && worker.status() != Worker.Status.INACTIVE;

@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Once everything has been mended, somebody leads, all nodes have the same log, all workers are connected, services
- * have what they want or a good reason why they cannot, and exactly those containers run whose tasks are meant to.
- * Tasks that end again and again never let all of that be so at the same moment; so what counts is what is wrong at
- * every look for a while.
+ * Checks that the installation converges after all faults are healed: a node leads, all nodes have applied the same
+ * commands, all workers are connected, services have their desired tasks or are exempt, and exactly the containers of
+ * running tasks run. With tasks that exit repeatedly this never all holds at once, so only a problem that persists over
+ * consecutive samples counts.
  */
 public final class EverythingIsWell {
     private static final int LASTING = 12;
@@ -33,13 +33,13 @@ public final class EverythingIsWell {
     private int changedAtLook;
 
     /**
-     * Something that is not as it should be.
+     * A deviation from the converged state.
      *
-     * @param looks at which it was so, without one in between at which it was not
+     * @param samples the number of consecutive samples in which it was present
      */
     private record Trouble(String text, int looks) {}
 
-    /** Looks at everything; to be called every few seconds. */
+    /** Samples the installation; to be called every few seconds. */
     public void look(World world) {
         looks++;
         Map<String, String> found = trouble(world);
@@ -53,12 +53,12 @@ public final class EverythingIsWell {
         });
     }
 
-    /** Whether nothing is wrong, or nothing for long. */
+    /** Whether there is no problem, or no persistent one after enough samples. */
     public boolean isSo() {
         return troubles.isEmpty() || (looks >= LASTING && lasting().isEmpty());
     }
 
-    /** Whether a lasting trouble has changed recently. */
+    /** Whether a persistent problem has changed recently. */
     public boolean isChanging() {
         return looks - changedAtLook < LASTING;
     }
@@ -70,7 +70,7 @@ public final class EverythingIsWell {
                 .toList();
     }
 
-    /** Complains unless it is so. */
+    /** Throws unless the installation has converged. */
     public void check(World world) {
         if (!isSo()) {
             String all = String.join("; ", lasting()) + "; " + world.group().running();
@@ -78,64 +78,56 @@ public final class EverythingIsWell {
         }
     }
 
-    /** By what it is about. */
+    /** The current problems, keyed by subject. */
     private Map<String, String> trouble(World world) {
-        var trouble = new TreeMap<String, String>();
+        var current = new TreeMap<String, String>();
         List<LogNode> nodes = world.group().running();
         LogNode first = nodes.getFirst();
         if (nodes.stream().noneMatch(node -> node.role().leading())) {
-            trouble.put("leader", "nobody leads");
+            current.put("leader", "nobody leads");
         }
         for (LogNode node : nodes) {
-            if (node.state().sequence() != first.state().sequence()) {
-                trouble.put(
+            long applied = node.state().sequence();
+            long expected = first.state().sequence();
+            if (applied != expected) {
+                current.put(
                         node.id(),
-                        "%s has applied %d commands, %s %d"
-                                .formatted(
-                                        node.id(),
-                                        node.state().sequence(),
-                                        first.id(),
-                                        first.state().sequence()));
+                        "%s has applied %d commands, %s %d".formatted(node.id(), applied, first.id(), expected));
             }
         }
         ClusterState state = ClusterState.of(first.state());
-        state.workers().forEach((id, worker) -> addIfAway(worker, trouble));
-        state.workers().forEach((id, worker) -> leftovers.addIfAny(state, worker, trouble));
-        state.services().forEach((key, service) -> addIfIncomplete(state, service, trouble));
-        addContainers(world, state, trouble);
-        return trouble;
+        state.workers().forEach((id, worker) -> addIfAway(worker, current));
+        state.workers().forEach((id, worker) -> leftovers.addIfAny(state, worker, current));
+        state.services().forEach((key, service) -> addIfIncomplete(state, service, current));
+        addContainers(world, state, current);
+        return current;
     }
 
-    private static void addIfAway(Worker worker, Map<String, String> trouble) {
+    private static void addIfAway(Worker worker, Map<String, String> current) {
         if (!worker.connected() && worker.status() != Worker.Status.INACTIVE) {
-            trouble.put(worker.id().toString(), "worker %s is away".formatted(worker.id()));
+            current.put(worker.id().toString(), "worker %s is away".formatted(worker.id()));
         }
     }
 
-    private void addIfIncomplete(ClusterState state, Service service, Map<String, String> trouble) {
+    private void addIfIncomplete(ClusterState state, Service service, Map<String, String> current) {
         long running = state.aliveOf(service.key())
                 .filter(task -> task.wanted() && task.last() == Status.RUNNING)
                 .count();
         long alive = state.aliveOf(service.key()).count();
         if (!service.active()) {
             if (alive > 0) {
-                trouble.put(service.key().toString(), "%s is deleted and has %d tasks".formatted(service.key(), alive));
+                current.put(service.key().toString(), "%s is deleted and has %d tasks".formatted(service.key(), alive));
             }
             return;
         }
         int desired = desired(service);
         if ((running != desired || alive != desired) && !excuses.has(state, service)) {
-            trouble.put(
+            String event = service.events().isEmpty()
+                    ? "no event"
+                    : service.events().getFirst().message();
+            current.put(
                     service.key().toString(),
-                    "%s wants %d tasks, %d run of %d: %s"
-                            .formatted(
-                                    service.key(),
-                                    desired,
-                                    running,
-                                    alive,
-                                    service.events().isEmpty()
-                                            ? "no event"
-                                            : service.events().getFirst().message()));
+                    "%s wants %d tasks, %d run of %d: %s".formatted(service.key(), desired, running, alive, event));
         }
     }
 
@@ -145,11 +137,11 @@ public final class EverythingIsWell {
                 : service.desiredCount();
     }
 
-    private static void addContainers(World world, ClusterState state, Map<String, String> trouble) {
-        var meant = new TreeSet<String>();
+    private static void addContainers(World world, ClusterState state, Map<String, String> current) {
+        var recorded = new TreeSet<String>();
         state.everywhere().flatMap(each -> each.tasks().values()).forEach(task -> {
             if (task.last() == Status.RUNNING && !task.lost()) {
-                meant.add(task.id().toString());
+                recorded.add(task.id().toString());
             }
         });
         var found = new TreeSet<String>();
@@ -158,14 +150,14 @@ public final class EverythingIsWell {
                 found.add(container.taskId());
             }
         }
-        for (String id : meant) {
+        for (String id : recorded) {
             if (!found.contains(id)) {
-                trouble.put(id, "task %s runs for the cluster alone".formatted(id));
+                current.put(id, "task %s runs for the cluster alone".formatted(id));
             }
         }
         for (String id : found) {
-            if (!meant.contains(id) && !mayRun(state, id)) {
-                trouble.put(id, "task %s runs, and not for the cluster".formatted(id));
+            if (!recorded.contains(id) && !mayRun(state, id)) {
+                current.put(id, "task %s runs, and not for the cluster".formatted(id));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.gantry.simulator.check;
 
+import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -11,9 +12,10 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.node.Image;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 
-/** Why a service may lack tasks for ever, as it would anywhere. */
+/** Decides whether a service may legitimately stay below its desired count. */
 final class Excuses {
     /** Simulated subnets have the prefix length 28. */
     private static final int ADDRESSES_PER_SUBNET = 11;
@@ -37,7 +39,7 @@ final class Excuses {
         return false;
     }
 
-    /** Its tasks do not start, end by themselves or are not healthy, again and again. */
+    /** Whether its tasks always fail to start, exit or are unhealthy. */
     private static boolean isBad(TaskDefinitionRow definition) {
         return definition.definition().containerDefinitions().stream()
                 .map(ContainerDefinition::image)
@@ -52,12 +54,15 @@ final class Excuses {
     private static boolean hasFullSubnet(ClusterState state, Service service) {
         var network = service.spec().networkConfiguration();
         return network != null
-                && network.awsvpcConfiguration().subnets().stream()
-                        .anyMatch(subnet -> Ec2State.INTERFACES
-                                        .list(state.state(), "")
-                                        .filter(row -> row.model().subnetId().equals(subnet))
-                                        .count()
-                                == ADDRESSES_PER_SUBNET);
+                && network.awsvpcConfiguration().subnets().stream().anyMatch(subnet -> isFull(state, subnet));
+    }
+
+    private static boolean isFull(ClusterState state, String subnet) {
+        long used = Ec2State.INTERFACES
+                .list(state.state(), "")
+                .filter(row -> row.model().subnetId().equals(subnet))
+                .count();
+        return used == ADDRESSES_PER_SUBNET;
     }
 
     private static boolean hasRoom(ClusterState state, Service service, Footprint footprint) {
@@ -71,7 +76,9 @@ final class Excuses {
         return state.aliveOn(worker.id()).anyMatch(task -> service.key().equals(task.service()));
     }
 
-    /** Daemons that belong on the machine and do not run: others may not have their room. */
+    /**
+     * The footprints of other daemons that have no task on the container instance yet; their resources are reserved.
+     */
     private static List<Footprint> awaited(ClusterState state, Service asking, Worker worker) {
         return state.daemonsOf(asking.key().cluster())
                 .filter(each -> !each.key().equals(asking.key()) && !hasTask(state, each, worker))
@@ -83,10 +90,9 @@ final class Excuses {
 
     private static boolean fits(Footprint footprint, Worker worker, List<Footprint> awaited) {
         Resources all = awaited.stream().map(Footprint::resources).reduce(footprint.resources(), Resources::plus);
+        Predicate<HostPort> reserved =
+                port -> awaited.stream().anyMatch(each -> each.ports().contains(port));
         return all.fitsIn(worker.free())
-                && footprint.ports().stream()
-                        .noneMatch(port -> worker.taken(port)
-                                || awaited.stream()
-                                        .anyMatch(each -> each.ports().contains(port)));
+                && footprint.ports().stream().noneMatch(port -> worker.taken(port) || reserved.test(port));
     }
 }

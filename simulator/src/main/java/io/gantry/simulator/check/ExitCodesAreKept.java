@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 
-/** Of a task that has ended by itself everybody can learn with which code. */
+/** Checks that a task that exited on its own reports its containers' exit codes. */
 final class ExitCodesAreKept implements Invariant {
-    /** Of containers that somebody has ended. */
+    /** The exit codes after SIGKILL and SIGTERM. */
     private static final Set<Integer> ENDED = Set.of(137, 143);
 
     @Override

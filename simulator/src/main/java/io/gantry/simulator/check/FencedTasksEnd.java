@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A task that the cluster takes for ended has no container that runs, so nothing that is started in its place finds it
- * there. That holds for all tasks with a lease, also on machines that nobody can reach; not for machines that a user
- * has forced out of the cluster.
+ * Checks that a task recorded as ended or lost has no running container, so that it never overlaps with its
+ * replacement. This holds for all tasks with a lease, even on unreachable container instances, but not on those
+ * deregistered by force.
  */
 final class FencedTasksEnd implements Invariant {
     private final Map<String, TreeSet<String>> running = new HashMap<>();

@@ -5,20 +5,20 @@ import io.gantry.simulator.rule.Broken;
 import io.gantry.worker.core.ContainerKey;
 
 /**
- * Something that must hold whatever happens. It is worked out anew, without the code that it watches; whoever finds
- * that it does not hold throws {@link Broken}.
+ * A property that must hold under any fault. An implementation computes it independently of the code under test, and
+ * throws {@link Broken} if it does not hold.
  */
 public interface Invariant {
 
     /** A command has been applied, for the first time on any node. */
     default void applied(Step step) {}
 
-    /** A container runs, or does not any more. */
+    /** A container has started or stopped. */
     default void container(String worker, ContainerKey container, boolean runs) {}
 
     /** An agent is told to stop a task, by its id. */
     default void toldToStop(String task) {}
 
-    /** Everything has been mended, and there was time enough for all to be well again. */
+    /** All faults are healed and the installation has converged. */
     default void settled(World world) {}
 }

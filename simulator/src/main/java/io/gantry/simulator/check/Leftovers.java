@@ -5,15 +5,15 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Map;
 
-/** Tasks of services that stay on a draining machine for no good reason. */
+/** Finds service tasks that stay on a draining container instance without a valid reason. */
 final class Leftovers {
     private final Excuses excuses;
 
-    Leftovers(Excuses excuses) {
-        this.excuses = excuses;
+    Leftovers(Excuses exemptions) {
+        this.excuses = exemptions;
     }
 
-    void addIfAny(ClusterState state, Worker worker, Map<String, String> trouble) {
+    void addIfAny(ClusterState state, Worker worker, Map<String, String> problems) {
         if (worker.status() != Worker.Status.DRAINING) {
             return;
         }
@@ -24,18 +24,18 @@ final class Leftovers {
                 .filter(service -> !excuses.has(state, service))
                 .count();
         if (left > 0) {
-            trouble.put("draining " + worker.id(), "%s drains and keeps %d tasks".formatted(worker.id(), left));
+            problems.put("draining " + worker.id(), "%s drains and keeps %d tasks".formatted(worker.id(), left));
         }
     }
 
-    /** It may have no task less than it wants, and none more. */
+    /** Whether the deployment configuration allows neither fewer nor more tasks than desired. */
     private static boolean isStuck(Service service) {
         int desired = service.desiredCount();
         var configuration = service.spec().deploymentConfiguration();
         Integer minimum = configuration == null ? null : configuration.minimumHealthyPercent();
         Integer maximum = configuration == null ? null : configuration.maximumPercent();
-        int least = Math.ceilDiv(desired * (minimum == null ? 100 : minimum), 100);
-        int most = desired * (maximum == null ? 200 : maximum) / 100;
-        return least >= desired && most <= desired;
+        int minTasks = Math.ceilDiv(desired * (minimum == null ? 100 : minimum), 100);
+        int maxTasks = desired * (maximum == null ? 200 : maximum) / 100;
+        return minTasks >= desired && maxTasks <= desired;
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks that the scheduler never takes a service below its minimum of healthy tasks, whatever their revision, nor a
- * rolling service above its maximum. What it finds beyond them, as container instances were lost or users have stopped
- * tasks, it does not make worse.
+ * rolling service above its maximum. If a service is already outside these bounds, because container instances were
+ * lost or users stopped tasks, the scheduler must not make it worse.
  */
 final class PercentagesHold implements Invariant {
 

@@ -12,28 +12,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What users were told to have done is so in the end: their services exist with the number of tasks that they asked for
- * last, or are gone. A call that nobody answered may have been done or not, also much later.
+ * Checks that acknowledged calls have lasted: at the end each service has the last acknowledged desired count, or is
+ * deleted. An unanswered call may or may not have taken effect, even much later.
  */
 public final class PromisesAreKept implements Invariant {
 
-    /** Of a service that does not exist. */
+    /** The desired count that stands for a service that does not exist. */
     public static final int GONE = -1;
 
     private final Map<ServiceKey, Wish> wishes = new TreeMap<>();
 
-    /** What the desired count may be. */
+    /** The desired counts that a service may have at the end. */
     private static final class Wish {
         private int promised = GONE;
         private final Set<Integer> possible = new TreeSet<>();
     }
 
-    /** The control plane has answered that it is so. Only one user at a time changes a service. */
+    /** Records an acknowledged desired count. Only one user at a time changes a service. */
     public void promised(ServiceKey service, int desired) {
         wishes.computeIfAbsent(service, _ -> new Wish()).promised = desired;
     }
 
-    /** Somebody has asked for it, and nobody knows what came of that. */
+    /** Records a requested desired count whose outcome is unknown. */
     public void unknown(ServiceKey service, int desired) {
         wishes.computeIfAbsent(service, _ -> new Wish()).possible.add(desired);
     }
@@ -41,16 +41,16 @@ public final class PromisesAreKept implements Invariant {
     @Override
     public void settled(World world) {
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
-        wishes.forEach((key, wish) -> {
+        wishes.forEach((key, expectation) -> {
             Service service = state.services().get(key);
             int desired = service == null || !service.active() ? GONE : service.desiredCount();
             unless(
-                    desired == wish.promised || wish.possible.contains(desired),
+                    desired == expectation.promised || expectation.possible.contains(desired),
                     "%s was promised %d tasks and wants %d (unanswered: %s)",
                     key,
-                    wish.promised,
+                    expectation.promised,
                     desired,
-                    wish.possible);
+                    expectation.possible);
         });
     }
 }

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * After the same number of commands all nodes have the same state, whether they have applied them all, began with a
- * snapshot, or were sent one. Looked at now and then, as it takes a while.
+ * Checks that all nodes have the same state after the same number of commands, whether they applied them all, started
+ * from a snapshot or received one. The comparison is expensive, so it runs periodically.
  */
 final class ReplicasAgree {
     private static final long EVERY = 128;
@@ -17,7 +17,7 @@ final class ReplicasAgree {
 
     private final Deque<ClusterState> kept = new ArrayDeque<>();
 
-    /** The first node has got so far. */
+    /** Records the state of the first node to apply a command. */
     void first(ClusterState state) {
         if (state.sequence() % EVERY == 0) {
             kept.addLast(state);
@@ -27,7 +27,7 @@ final class ReplicasAgree {
         }
     }
 
-    /** Another node has got there too. */
+    /** Compares the state of another node with the recorded one. */
     void next(String node, ClusterState state) {
         if (state.sequence() % EVERY != 0) {
             return;

@@ -10,10 +10,14 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What is taken of a machine is what its tasks need: never more than it has, no port twice. */
+/**
+ * Checks that a container instance's used resources equal the sum of its tasks and fit its total, and that no port is
+ * used twice.
+ */
 final class RoomOnMachines implements Invariant {
 
     @Override
@@ -26,16 +30,18 @@ final class RoomOnMachines implements Invariant {
                 .regions()
                 .forEachChange(
                         step.before().state().regions(),
-                        (region, _) -> state.in(region)
-                                .tasks()
-                                .forEachChange(step.before().in(region).tasks(), (_, task) -> {
-                                    if (task != null) {
-                                        changed.add(task.worker());
-                                    }
-                                }));
+                        (region, _) -> addWorkersOfChangedTasks(step.before().in(region), state.in(region), changed));
         changed.stream()
                 .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
                 .forEach(worker -> check(state, worker));
+    }
+
+    private static void addWorkersOfChangedTasks(ClusterState before, ClusterState after, Set<WorkerId> workers) {
+        after.tasks().forEachChange(before.tasks(), (_, task) -> {
+            if (task != null) {
+                workers.add(task.worker());
+            }
+        });
     }
 
     private static void check(ClusterState state, Worker worker) {

@@ -6,29 +6,29 @@ import io.gantry.control.services.ecs.core.state.Task;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one command has made of the state. */
+/** One command with the states before and after it. */
 public record Step(Command command, ClusterState before, ClusterState after) {
 
-    /** Sees a task that a command has changed. */
+    /** Receives a task that a command has changed. */
     @FunctionalInterface
     public interface TaskChange {
 
         /**
-         * Is told of one task.
+         * Called for each changed task.
          *
-         * @param was null if the command made it
-         * @param now null if the command forgot it
+         * @param was null if the command created it
+         * @param now null if the command removed it
          */
         void seen(@Nullable Task was, @Nullable Task now);
     }
 
-    /** Tells of every task that the command has changed. */
+    /** Visits every task that the command changed. */
     public void forEachTask(TaskChange change) {
         var tasks = before.tasks();
         after.tasks().forEachChange(tasks, (id, now) -> change.seen(tasks.get(id), now));
     }
 
-    /** Tells of every task that has ended by the command. */
+    /** Visits every task that the command ended. */
     void forEachEnded(Consumer<Task> ended) {
         forEachTask((was, now) -> {
             if (now != null && !now.alive() && (was == null || was.alive())) {

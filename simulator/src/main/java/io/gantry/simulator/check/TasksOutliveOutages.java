@@ -19,8 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No task is stopped or replaced only because the control plane was away, unless the {@link FencingTable} lists it: its
- * worker stops it for no lease, and it is not lost with a worker that had no fault.
+ * Checks that no task is stopped or replaced only because the control plane was unavailable, unless the
+ * {@link FencingTable} lists it: its worker does not stop it for an expired lease, and it is not lost with a worker
+ * that had no fault.
  */
 public final class TasksOutliveOutages implements Invariant {
     /** More renewals than can be in flight: by then a worker knows that a task has no lease. */

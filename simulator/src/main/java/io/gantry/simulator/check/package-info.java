@@ -1,6 +1,6 @@
 /**
- * What must hold whatever happens, worked out from scratch: neither an error of the control plane nor one of these
- * checks alone goes unnoticed.
+ * The invariants of a run, computed independently of the control plane's code, so that a bug in either one shows as a
+ * mismatch.
  */
 @NullMarked
 package io.gantry.simulator.check;

@@ -1,11 +1,11 @@
 package io.gantry.simulator.fault;
 
 /**
- * Something that goes wrong for a while.
+ * A fault that is injected for a limited time.
  *
- * @param number by which a run can be told to leave it out
+ * @param number identifies it within a plan
  * @param atMillis since the beginning of the simulation
- * @param draw decides whom it hits, and how hard
+ * @param draw the seed that selects its targets and severity
  */
 public record Fault(int number, FaultKind kind, long atMillis, long forMillis, long draw) {
 

@@ -1,17 +1,17 @@
 package io.gantry.simulator.fault;
 
-/** What may go wrong. Everything is mended after a while. */
+/** The kinds of faults. Each is healed after a while. */
 public enum FaultKind {
-    /** A control-plane node is killed; the leader as often as any other. */
+    /** A node is killed; at least half of the time it is the leader, if there is one. */
     NODE_KILLED,
-    /** A control-plane node loses its power, and what was not forced to its disk. */
+    /** A node loses power, and with it writes that were not fsynced. */
     NODE_WITHOUT_POWER,
     /** All control-plane nodes lose their power at the same moment. */
     ALL_NODES_WITHOUT_POWER,
     NODE_PAUSED,
     /** Some control-plane nodes are cut off from the others; workers still reach all. */
     NODES_CUT_OFF,
-    /** A node hears everybody, and nobody hears it, or the other way round. */
+    /** A node can receive from the other nodes but not send to them, or the reverse. */
     NODE_ONE_WAY,
     /** A majority of the nodes is killed, paused or cut off from everyone, for minutes. */
     QUORUM_LOST,
@@ -22,18 +22,18 @@ public enum FaultKind {
     NODE_CLOCK_WRONG,
     /** A worker is killed; its containers run on. */
     WORKER_KILLED,
-    /** A machine with tasks loses its power. */
+    /** A worker's machine loses power. */
     WORKER_WITHOUT_POWER,
     WORKER_PAUSED,
-    /** A machine with tasks is cut off from all control-plane nodes, or from some. */
+    /** A worker's machine is cut off from some or all nodes. */
     WORKER_CUT_OFF,
     WORKER_CLOCK_WRONG,
     WORKER_DISK_FULL,
     SLOW_ENGINE,
-    /** Somebody ends containers by hand. */
+    /** Containers are killed from outside the worker. */
     CONTAINERS_KILLED,
     /** All machines of a zone lose their power. */
     ZONE_LOST,
-    /** Messages are late, lost or come twice. */
+    /** Messages are delayed, lost or duplicated. */
     BAD_NETWORK
 }

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Lets things go wrong, and mends them. */
+/** Injects faults and heals them. */
 public final class Troublemaker {
     private static final long MILLI = 1_000_000;
 
@@ -22,13 +22,13 @@ public final class Troublemaker {
     private final Consumer<String> diary;
 
     /**
-     * One who has done nothing yet.
+     * Creates the injector.
      *
-     * @param diary is told of what goes wrong, in words
+     * @param trace receives a line when a fault begins and when it ends
      */
-    public Troublemaker(World world, Consumer<String> diary) {
+    public Troublemaker(World world, Consumer<String> trace) {
         this.world = world;
-        this.diary = diary;
+        this.diary = trace;
     }
 
     public void plan(Fault fault) {
@@ -37,7 +37,7 @@ public final class Troublemaker {
 
     private void begin(Fault fault) {
         var random = new SplittableRandom(fault.draw());
-        Runnable mend = switch (fault.kind()) {
+        Runnable heal = switch (fault.kind()) {
             case NODE_KILLED -> stop(node(random), ControlNode::kill);
             case NODE_WITHOUT_POWER -> stop(node(random), ControlNode::losePower);
             case ALL_NODES_WITHOUT_POWER -> stop(world.nodes(), ControlNode::losePower, ControlNode::start);
@@ -88,7 +88,7 @@ public final class Troublemaker {
         diary.accept(fault + " begins");
         world.agenda().after(fault.forMillis() * MILLI, () -> {
             diary.accept(fault + " ends");
-            mend.run();
+            heal.run();
         });
     }
 
@@ -98,7 +98,7 @@ public final class Troublemaker {
         return workers;
     }
 
-    /** One of the nodes, and every other time the leader. */
+    /** The leader half of the time, otherwise a random node. */
     private ControlNode node(SplittableRandom random) {
         if (random.nextBoolean()) {
             for (ControlNode node : world.nodes()) {
@@ -115,11 +115,11 @@ public final class Troublemaker {
         return List.copyOf(all).get(random.nextInt(all.size()));
     }
 
-    /** Mostly one, now and then up to a third. */
+    /** Usually one worker, sometimes up to a third of them. */
     private List<WorkerMachine> workers(SplittableRandom random) {
-        int most = random.nextInt(4) == 0 ? Math.max(1, world.workers().size() / 3) : 1;
+        int draws = random.nextInt(4) == 0 ? Math.max(1, world.workers().size() / 3) : 1;
         var some = new ArrayList<WorkerMachine>();
-        for (int i = 0; i < most; i++) {
+        for (int i = 0; i < draws; i++) {
             WorkerMachine one = any(world.workers(), random);
             if (!some.contains(one)) {
                 some.add(one);
@@ -135,13 +135,13 @@ public final class Troublemaker {
                 .toList();
     }
 
-    private static <T> Runnable stop(Collection<T> all, Consumer<T> hurt, Consumer<T> mend) {
-        all.forEach(hurt);
-        return () -> all.forEach(mend);
+    private static <T> Runnable stop(Collection<T> all, Consumer<T> disruption, Consumer<T> heal) {
+        all.forEach(disruption);
+        return () -> all.forEach(heal);
     }
 
-    private static Runnable stop(ControlNode node, Consumer<ControlNode> hurt) {
-        hurt.accept(node);
+    private static Runnable stop(ControlNode node, Consumer<ControlNode> disruption) {
+        disruption.accept(node);
         return node::start;
     }
 
@@ -185,7 +185,7 @@ public final class Troublemaker {
         return () -> node.disk().delay(0);
     }
 
-    /** A node ends before its disk is full, and does not start while it is. */
+    /** A node exits when its disk fills up, and does not start while it is full. */
     private static Runnable fillDisk(ControlNode node) {
         node.disk().full(true);
         node.kill();
@@ -222,18 +222,18 @@ public final class Troublemaker {
 
     private Runnable cut(List<String> from, List<String> to, boolean both) {
         Network network = world.network();
-        var mends = new ArrayList<Runnable>();
+        var heals = new ArrayList<Runnable>();
         for (String one : from) {
             for (String other : to) {
                 network.cut(one, other);
-                mends.add(() -> network.heal(one, other));
+                heals.add(() -> network.heal(one, other));
                 if (both) {
                     network.cut(other, one);
-                    mends.add(() -> network.heal(other, one));
+                    heals.add(() -> network.heal(other, one));
                 }
             }
         }
-        return () -> mends.forEach(Runnable::run);
+        return () -> heals.forEach(Runnable::run);
     }
 
     private Runnable killContainers(SplittableRandom random) {
@@ -255,7 +255,7 @@ public final class Troublemaker {
         return () -> world.network().weather(Weather.FAIR);
     }
 
-    /** Mends whatever may still be wrong. */
+    /** Heals all faults that are still active. */
     public void mendAll() {
         Network network = world.network();
         network.healAll();

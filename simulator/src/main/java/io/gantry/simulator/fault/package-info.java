@@ -1,4 +1,4 @@
-/** What goes wrong in a simulation, and how. */
+/** The faults of a simulation and their injection. */
 @NullMarked
 package io.gantry.simulator.fault;
 

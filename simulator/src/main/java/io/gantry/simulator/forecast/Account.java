@@ -1,6 +1,9 @@
 package io.gantry.simulator.forecast;
 
-/** How a service fares from the first incident on. */
+/**
+ * Tracks a service's task counts and recovery time from the first incident on. A service is <em>whole</em> when its
+ * deployment is complete and its desired tasks serve.
+ */
 final class Account {
     private static final long NEVER = -1;
 
@@ -26,7 +29,7 @@ final class Account {
     }
 
     /**
-     * What is seen of it now.
+     * Records the service's current status.
      *
      * @param scaledTo the desired count if autoscaling sets it, else 0
      * @param incidentNanos when the latest incident happened; negative before the first

@@ -37,11 +37,8 @@ final class Activities {
     void applied(Step step) {
         changes(step, ScalingState.ACTIVITIES, (before, after) -> {
             if (before == null) {
-                add(
-                        "service "
-                                + after.resourceId()
-                                        .substring(after.resourceId().indexOf('/') + 1),
-                        after.description().replaceFirst("\\.$", "") + " (" + after.cause() + ")");
+                String service = after.resourceId().substring(after.resourceId().indexOf('/') + 1);
+                add("service " + service, after.description().replaceFirst("\\.$", "") + " (" + after.cause() + ")");
             }
         });
         changes(step, AutoScalingState.GROUPS, this::group);

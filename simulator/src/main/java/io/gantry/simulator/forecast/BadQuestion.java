@@ -1,6 +1,6 @@
 package io.gantry.simulator.forecast;
 
-/** A question that has no answer; the message says what to ask instead. */
+/** Rejects an invalid forecast request; the message says how to correct it. */
 public final class BadQuestion extends RuntimeException {
     public BadQuestion(String message) {
         super(message);

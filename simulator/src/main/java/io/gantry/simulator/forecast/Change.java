@@ -22,14 +22,14 @@ import tools.jackson.databind.json.JsonMapper;
  * A request that deploys something, as {@code --cli-input-json} of the AWS CLI takes it: of RegisterTaskDefinition,
  * UpdateService or CreateService.
  *
- * @param name by which people know it, such as that of its file
+ * @param name shown to the user, such as its file name
  */
 public record Change(String name, SdkPojo request) {
 
     /**
      * Reads a request.
      *
-     * @throws BadQuestion that says what is wrong with it
+     * @throws InvalidForecastRequestException if the request is invalid
      */
     public static Change parse(String name, byte[] content) {
         try {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Models one node of a load balancer: it checks targets, and reports what differs from the state. */
+/** Models one balancer node: it checks targets, and reports what differs from the state. */
 final class DataPlane {
     private final String id;
     private Map<String, TargetProbe> probes = Map.of();
@@ -48,7 +48,7 @@ final class DataPlane {
         probes = current;
     }
 
-    /** Whether this node considers a target healthy. */
+    /** Whether this balancer node considers a target healthy. */
     boolean routesTo(Target target) {
         TargetProbe probe = probes.get(target.key());
         CheckResult verdict = probe == null ? null : probe.verdict();

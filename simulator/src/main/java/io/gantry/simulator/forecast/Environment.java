@@ -17,11 +17,11 @@ final class Environment {
     private final World world;
     private long sampledInterval;
 
-    Environment(World world, Watch watch, Question.Assumptions assumptions) {
+    Environment(World world, Watch monitor, Question.Assumptions assumptions) {
         this.world = world;
-        loads = new Loads(watch.state(), watch);
-        balancers = new LoadBalancers(world, watch, loads, assumptions.ready());
-        provider = new SimulatedProvider(world, watch, assumptions.boot());
+        loads = new Loads(monitor.state(), monitor);
+        balancers = new LoadBalancers(world, monitor, loads, assumptions.ready());
+        provider = new SimulatedProvider(world, monitor, assumptions.boot());
         world.configure(provider, assumptions.scalingTiming());
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Collects what is to be reported. */
+/** Collects the results of a forecast and builds its report. */
 final class Findings {
     private static final long SECOND_NANOS = 1_000_000_000;
 
@@ -28,10 +28,10 @@ final class Findings {
 
     private record Event(long atSeconds, Incident incident, Outcome outcome) {}
 
-    Findings(Watch watch, Environment environment, Activities activities) {
+    Findings(Watch monitor, Environment environment, Activities activities) {
         this.environment = environment;
         this.activities = activities;
-        this.watch = watch;
+        this.watch = monitor;
     }
 
     void add(long atSeconds, Incident incident, Outcome outcome) {
@@ -117,29 +117,32 @@ final class Findings {
     }
 
     private ServiceReport service(ClusterState state, Service service) {
-        Account account = watch.account(service.key());
-        long incomplete = account.incompleteNanos();
+        Account statistics = watch.account(service.key());
+        long incomplete = statistics.incompleteNanos();
         return new ServiceReport(
                 service.key().cluster(),
                 service.key().name(),
                 service.desiredCount(),
                 service.minimumHealthy(),
-                account.lowest(),
-                account.lost(),
-                account.started(),
-                account.isWhole(),
+                statistics.lowest(),
+                statistics.lost(),
+                statistics.started(),
+                statistics.isWhole(),
                 incomplete < 0 ? null : (Long) (incomplete / SECOND_NANOS),
-                account.isWhole() ? List.of() : Reasons.of(state, service, account.running(), watch.missed(service)));
+                statistics.isWhole()
+                        ? List.of()
+                        : Reasons.of(state, service, statistics.running(), watch.missed(service)));
     }
 
     private static List<Room> rooms(ClusterState state) {
-        var rooms = new TreeMap<String, Room>();
+        var capacities = new TreeMap<String, Room>();
         state.workers()
                 .values()
                 .filter(each -> each.status() == Worker.Status.ACTIVE && each.connected())
                 .map(Findings::room)
-                .forEach(room -> rooms.merge(room.cluster() + ' ' + room.zone(), room, Room::plus));
-        return List.copyOf(rooms.values());
+                .forEach(
+                        capacity -> capacities.merge(capacity.cluster() + ' ' + capacity.zone(), capacity, Room::plus));
+        return List.copyOf(capacities.values());
     }
 
     private static Room room(Worker worker) {

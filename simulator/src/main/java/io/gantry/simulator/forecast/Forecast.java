@@ -23,14 +23,14 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * What would become of an installation that exists. It goes on from its state on simulated machines with the logic of
- * real nodes and workers; nothing leaves the simulation.
+ * Predicts the effect of incidents on an existing installation. It continues from the installation's state on simulated
+ * machines, with the logic of real nodes and workers; no call leaves the simulation.
  */
 public final class Forecast {
     private static final LogNode.Limits LOG = new LogNode.Limits(10_000, 1_000);
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** Longer than it usually takes until tasks on machines that are gone are given up. */
+    /** Longer than the default time until the tasks of a failed machine count as lost. */
     private static final Duration QUIET = Duration.ofMinutes(3);
 
     /** Workers connect within this time, as after a restart of all nodes. */
@@ -49,35 +49,39 @@ public final class Forecast {
     private final Activities activities;
 
     /**
-     * A forecast that has not begun.
+     * Prepares a forecast.
      *
-     * @param from what the region and the account have that are asked about
-     * @param diary is told line by line what happens, with the time
-     * @throws BadQuestion if the question does not fit the state
+     * @param from the state of the account and region to forecast
+     * @param trace receives the trace, one timestamped line at a time
+     * @throws InvalidForecastRequestException if the request does not fit the state
      */
-    public Forecast(ClusterState from, Question question, Consumer<String> diary) {
+    public Forecast(ClusterState from, Question forecastRequest, Consumer<String> trace) {
         if (from.workers().values().noneMatch(Worker::connected)) {
             throw new BadQuestion(
                     "No container instance was connected when the snapshot was saved, so nothing could run.");
         }
-        question.incidents().forEach(incident -> incident.check(from));
+        forecastRequest.incidents().forEach(incident -> incident.check(from));
         this.from = withoutStoredMetrics(from);
-        this.question = question;
-        this.diary = diary;
-        random = new SplittableRandom(question.seed());
-        var agenda = new Agenda(from.nowMillis());
-        watch = new Watch(this.from, agenda, this::tell);
+        this.question = forecastRequest;
+        this.diary = trace;
+        random = new SplittableRandom(forecastRequest.seed());
+        var eventQueue = new Agenda(from.nowMillis());
+        watch = new Watch(this.from, eventQueue, this::tell);
         world = new World(
                 random.split(),
-                question.nodes(),
+                forecastRequest.nodes(),
                 LOG,
                 watch,
-                agenda,
-                new Beginning(this.from, question.programs()::image, Hooks.of(from, question.incidents()), false));
+                eventQueue,
+                new Beginning(
+                        this.from,
+                        forecastRequest.programs()::image,
+                        Hooks.of(from, forecastRequest.incidents()),
+                        false));
         story = new Story(world, this::note);
         operator = new Operator(new Client(world, "operator", random.split()), watch::state);
-        environment = new Environment(world, watch, question.assumptions());
-        activities = new Activities(() -> agenda.nowNanos() / SECOND_NANOS);
+        environment = new Environment(world, watch, forecastRequest.assumptions());
+        activities = new Activities(() -> eventQueue.nowNanos() / SECOND_NANOS);
         findings = new Findings(watch, environment, activities);
     }
 
@@ -97,26 +101,26 @@ public final class Forecast {
         diary.accept(String.format(Locale.ROOT, "%9.3f %s", seconds, line));
     }
 
-    /** Lets it all happen. */
+    /** Runs the forecast. */
     public Report run() {
         begin();
-        Agenda agenda = world.agenda();
+        Agenda eventQueue = world.agenda();
         long end = question.length().toNanos();
         long last = canAutoscale() ? end : 0;
         for (Incident incident : question.incidents()) {
             last = Math.max(last, incident.at().toNanos());
-            agenda.at(incident.at().toNanos(), () -> happen(incident));
+            eventQueue.at(incident.at().toNanos(), () -> happen(incident));
         }
-        long look = 0;
+        long tickNanos = 0;
         do {
-            look += SECOND_NANOS;
-            while (agenda.next(look)) {
+            tickNanos += SECOND_NANOS;
+            while (eventQueue.next(tickNanos)) {
                 watch.checkSound();
             }
-            watch.look(look);
+            watch.look(tickNanos);
             environment.tick();
-        } while (look < end && (look < last + QUIET.toNanos() || !watch.isQuiet(look, QUIET)));
-        return findings.report(look / SECOND_NANOS, question.incidents());
+        } while (tickNanos < end && (tickNanos < last + QUIET.toNanos() || !watch.isQuiet(tickNanos, QUIET)));
+        return findings.report(tickNanos / SECOND_NANOS, question.incidents());
     }
 
     /** Autoscaling can act long after the last change, so such a forecast never ends early. */
@@ -129,15 +133,15 @@ public final class Forecast {
                         .anyMatch(action -> action.model().dueMillis() < endMillis);
     }
 
-    /** Only machines that were connected are there; the others stay away. */
+    /** Starts the nodes, and the workers that were connected in the snapshot. */
     private void begin() {
         world.nodes().forEach(ControlNode::start);
         environment.provider.start();
-        var inheritance = new Inheritance(from);
+        var restorer = new Inheritance(from);
         from.workers()
                 .values()
                 .filter(Worker::connected)
-                .map(worker -> inheritance.machine(world, worker))
+                .map(worker -> restorer.machine(world, worker))
                 .forEach(machine -> world.agenda().after(random.nextLong(SPREAD_NANOS), machine::start));
     }
 

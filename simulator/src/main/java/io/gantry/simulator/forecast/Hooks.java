@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
-/** Gives addresses to all functions that life-cycle hooks name, so that they can be called. */
+/** Assigns an address to each function that a lifecycle hook names, so that it can be called. */
 final class Hooks {
     private static final URI ADDRESS = URI.create("http://hooks/SUCCEEDED");
     private static final String FUNCTION = ":function:";
@@ -48,7 +48,7 @@ final class Hooks {
         };
     }
 
-    /** Without its version. */
+    /** The function's name without its version. */
     private static String name(String target) {
         return target.substring(target.indexOf(FUNCTION) + FUNCTION.length()).split(":", 2)[0];
     }

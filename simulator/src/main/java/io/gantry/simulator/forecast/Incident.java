@@ -3,19 +3,19 @@ package io.gantry.simulator.forecast;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.time.Duration;
 
-/** Something that happens to an installation. */
+/** An event that a forecast applies to an installation. */
 public sealed interface Incident {
 
-    /** When, from the beginning of the forecast. */
+    /** The time since the start of the forecast. */
     Duration at();
 
-    /** What happens, in a few words. */
+    /** A short description. */
     String text();
 
-    /** Complains if it cannot happen to an installation with this state. */
+    /** Throws {@link BadQuestion} if the incident does not apply to this state. */
     default void check(ClusterState state) {}
 
-    /** Machines lose their power, and never come back. */
+    /** Machines lose power permanently. */
     record Loss(Duration at, Machines machines) implements Incident {
 
         @Override
@@ -57,7 +57,7 @@ public sealed interface Incident {
         }
     }
 
-    /** Somebody deploys. */
+    /** A request that deploys something is sent. */
     record Deployment(Duration at, Change change) implements Incident {
 
         @Override

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 
 /**
- * Makes machines of the container instances that a state knows, with everything that runs there, as a worker finds it
+ * Builds simulated machines from a snapshot's container instances, with their running tasks as a worker finds them
  * after a restart.
  */
 final class Inheritance {
@@ -77,9 +77,9 @@ final class Inheritance {
     }
 
     private String arn(Worker worker) {
-        InstallationIdentity realm = Check.present(state.realm(), "realm");
+        InstallationIdentity identity = Check.present(state.realm(), "realm");
         String name = "container-instance/" + worker.cluster() + '/' + worker.id();
-        return Arn.ecs(realm.region(), realm.account(), name).toString();
+        return Arn.ecs(identity.region(), identity.account(), name).toString();
     }
 
     private LocalTask task(Task task) {

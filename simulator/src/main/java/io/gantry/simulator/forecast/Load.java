@@ -28,7 +28,7 @@ public record Load(String service, Unit unit, double amount) {
     /**
      * Parses {@code web=60}, {@code web=60%} or {@code web=200/s}.
      *
-     * @throws BadQuestion for any other form
+     * @throws InvalidForecastRequestException for any other form
      */
     public static Load parse(String text) {
         Matcher parts = FORM.matcher(text);
@@ -46,7 +46,7 @@ public record Load(String service, Unit unit, double amount) {
     /**
      * Finds the service.
      *
-     * @throws BadQuestion unless exactly one has the name and can have such a load
+     * @throws InvalidForecastRequestException unless exactly one has the name and can have such a load
      */
     Service resolve(ClusterState state) {
         List<Service> named = state.services()

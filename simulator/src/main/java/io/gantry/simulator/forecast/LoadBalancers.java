@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link DataPlane} for each balancer node whose container instance is up. The control plane's own controllers
- * place the nodes and derive target health from their reports.
+ * place the balancer nodes and derive target health from their reports.
  */
 final class LoadBalancers {
     private final World world;
@@ -42,7 +42,7 @@ final class LoadBalancers {
     private final Map<String, BalancerConfig> configs = new HashMap<>();
     private final Map<String, TargetGroupStatistics> statistics = new TreeMap<>();
 
-    /** By ARN, for the balancers that have had a node: whether one is up. */
+    /** By ARN, for the load balancers that have had a balancer node: whether one is up. */
     private final Map<String, Boolean> served = new TreeMap<>();
 
     private Map<String, DataPlane> planes = Map.of();
@@ -53,9 +53,9 @@ final class LoadBalancers {
      *
      * @param ready from a container's start until it passes checks
      */
-    LoadBalancers(World world, Watch watch, Loads loads, Duration ready) {
+    LoadBalancers(World world, Watch monitor, Loads loads, Duration ready) {
         this.world = world;
-        this.watch = watch;
+        this.watch = monitor;
         this.loads = loads;
         this.ready = ready;
     }
@@ -64,7 +64,7 @@ final class LoadBalancers {
      * Advances by one second.
      *
      * @param metrics null unless samples are due
-     * @return the nodes' reports
+     * @return the balancer nodes' reports
      */
     List<Command> tick(long second, @Nullable NodeMetrics metrics) {
         State state = watch.state().state();
@@ -82,11 +82,11 @@ final class LoadBalancers {
             BalancerConfig config = configs.computeIfAbsent(arn, _ -> BalancerConfigs.render(state, arn, _ -> null));
             Map<String, CheckResult> results = results(state, config);
             var up = new ArrayList<DataPlane>();
-            for (Placement.Node node : placement.nodes()) {
-                if (!node.retired() && isUp(node.worker())) {
-                    DataPlane plane = planes.getOrDefault(node.id(), new DataPlane(node.id()));
+            for (Placement.Node balancerNode : placement.nodes()) {
+                if (!balancerNode.retired() && isUp(balancerNode.worker())) {
+                    DataPlane plane = planes.getOrDefault(balancerNode.id(), new DataPlane(balancerNode.id()));
                     plane.check(state, config, results, second);
-                    current.put(node.id(), plane);
+                    current.put(balancerNode.id(), plane);
                     up.add(plane);
                 }
             }
@@ -154,7 +154,7 @@ final class LoadBalancers {
         }
     }
 
-    /** What a check would give now, by registration key. Draining targets are not checked. */
+    /** The result that a check would have now, by registration key. Draining targets are not checked. */
     private Map<String, CheckResult> results(State state, BalancerConfig config) {
         return config.targetGroups().stream()
                 .flatMap(group -> Targets.ofGroup(state, group.arn()))
@@ -183,7 +183,7 @@ final class LoadBalancers {
                 .toList();
     }
 
-    /** The names of the balancers that have lost all their nodes. */
+    /** The names of the load balancers that have lost all their balancer nodes. */
     List<String> down() {
         return served.entrySet().stream()
                 .filter(each -> !each.getValue())

@@ -33,9 +33,9 @@ final class Loads {
         long overloadedSeconds;
     }
 
-    Loads(ClusterState snapshot, Watch watch) {
+    Loads(ClusterState snapshot, Watch monitor) {
         this.snapshot = snapshot;
-        this.watch = watch;
+        this.watch = monitor;
     }
 
     void set(Load load) {

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some container instances.
+ * Selects container instances by attribute, or a single one.
  *
  * @param attribute that they have; null for a single one
  * @param value of the attribute, or the ARN, the id or the name of the instance
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record Machines(@Nullable String attribute, String value) {
     static final String ZONE = "ecs.availability-zone";
 
-    /** By what name people know a worker of ours. */
+    /** The attribute that holds a worker's name. */
     static final String NAME = "gantry.worker-name";
 
     private static final String ATTRIBUTE = "attribute:";
@@ -24,7 +24,7 @@ public record Machines(@Nullable String attribute, String value) {
     /**
      * Reads {@code zone=b}, {@code instance=ID} or {@code attribute:name=value}.
      *
-     * @throws BadQuestion if it is none of them
+     * @throws InvalidForecastRequestException if it is none of them
      */
     public static Machines parse(String text) {
         int equals = text.indexOf('=');
@@ -47,8 +47,8 @@ public record Machines(@Nullable String attribute, String value) {
 
     boolean has(Worker worker) {
         if (attribute != null) {
-            String told = worker.attributes().getOrDefault(attribute, "");
-            return value.equals(told) || (attribute.equals(ZONE) && isShortFor(told));
+            String actual = worker.attributes().getOrDefault(attribute, "");
+            return value.equals(actual) || (attribute.equals(ZONE) && isShortFor(actual));
         }
         return worker.id().toString().equals(value.substring(value.lastIndexOf('/') + 1))
                 || value.equals(worker.attributes().get(NAME))
@@ -60,13 +60,13 @@ public record Machines(@Nullable String attribute, String value) {
         return ZONE.equals(attribute) && (value.equals(zone) || isShortFor(zone));
     }
 
-    /** People call the zone us-east-1b just b. */
+    /** The zone us-east-1b may be abbreviated to b. */
     private boolean isShortFor(String zone) {
         int letter = zone.length() - 1;
         return value.length() == 1 && letter > 0 && zone.endsWith(value) && Character.isDigit(zone.charAt(letter - 1));
     }
 
-    /** Those of a state that are there. */
+    /** The selected container instances that are still registered. */
     List<Worker> in(ClusterState state) {
         return state.workers()
                 .values()
@@ -74,7 +74,7 @@ public record Machines(@Nullable String attribute, String value) {
                 .toList();
     }
 
-    /** Complains if there are none. */
+    /** Throws {@link BadQuestion} if no container instance matches. */
     void check(ClusterState state) {
         if (!in(state).isEmpty()) {
             return;

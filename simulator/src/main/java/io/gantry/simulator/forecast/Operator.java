@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRe
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
-/** Does by the API what operators do, and remembers what came of it. */
+/** Drains and deploys through the API, and records the outcomes. */
 final class Operator {
     private static final int INSTANCES_PER_CALL = 10;
 
@@ -28,9 +28,9 @@ final class Operator {
     private final Supplier<ClusterState> state;
 
     /**
-     * An operator who has done nothing yet.
+     * Creates the operator.
      *
-     * @param state the latest one
+     * @param state supplies the latest state
      */
     Operator(Client client, Supplier<ClusterState> state) {
         this.client = client;
@@ -42,14 +42,15 @@ final class Operator {
         workers.stream()
                 .map(Worker::cluster)
                 .distinct()
-                .forEach(cluster -> drain(
-                        cluster,
-                        workers.stream()
-                                .filter(each -> each.cluster().equals(cluster))
-                                .map(each -> each.id().toString())
-                                .toList(),
-                        outcome));
+                .forEach(cluster -> drain(cluster, idsIn(cluster, workers), outcome));
         return outcome;
+    }
+
+    private static List<String> idsIn(String cluster, List<Worker> workers) {
+        return workers.stream()
+                .filter(each -> each.cluster().equals(cluster))
+                .map(each -> each.id().toString())
+                .toList();
     }
 
     private void drain(String cluster, List<String> ids, Outcome outcome) {

@@ -3,22 +3,22 @@ package io.gantry.simulator.forecast;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What came of an incident; calls that it takes may still be under way. */
+/** The result of an incident; its API calls may still be in flight. */
 final class Outcome {
     private final List<String> notes = new ArrayList<>();
     private final List<String> complaints = new ArrayList<>();
     private final List<Rollout> rollouts = new ArrayList<>();
 
-    /** An outcome of which there is no more to say. */
+    /** An outcome with only a note. */
     static Outcome of(String note) {
         var outcome = new Outcome();
         outcome.notes.add(note);
         return outcome;
     }
 
-    /** Something was not done. */
-    void complain(String complaint) {
-        complaints.add(complaint);
+    /** Records why a step failed. */
+    void complain(String error) {
+        complaints.add(error);
     }
 
     void begun(Rollout rollout) {

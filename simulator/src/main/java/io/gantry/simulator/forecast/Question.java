@@ -8,12 +8,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody wants to know of an installation.
+ * The inputs of a forecast.
  *
- * @param seed of all chance
- * @param nodes of the control plane, from 1 on
- * @param length how much time passes, unless all is well and quiet earlier
- * @param incidents what happens, in any order
+ * @param seed of all randomness
+ * @param nodes the number of nodes, at least 1
+ * @param length the maximum simulated time; the forecast ends earlier once all services are stable
+ * @param incidents in any order
  */
 public record Question(
         long seed, int nodes, Duration length, Programs programs, Assumptions assumptions, List<Incident> incidents) {
@@ -22,7 +22,7 @@ public record Question(
     }
 
     /**
-     * What load balancers and autoscaling depend on, and a snapshot does not contain.
+     * Inputs of load balancers and autoscaling that a snapshot does not contain.
      *
      * @param ready from a container's start until it passes a load balancer's health check
      * @param boot from an instance's launch until its worker starts
@@ -39,10 +39,10 @@ public record Question(
     }
 
     /**
-     * What is taken for granted of users' programs, as nobody has tried them. Each duration is an average: from half of
-     * it to one and a half times as much.
+     * The assumed behaviour of users' containers, which a forecast does not run. Each duration is an average; actual
+     * values range from half to one and a half times as much.
      *
-     * @param pull how long an image takes that a machine does not have
+     * @param pull how long it takes to pull an image that a machine lacks
      * @param start how long a container takes to start
      * @param healthy how long a health check takes to succeed
      * @param missing images, as definitions name them, that cannot be pulled
@@ -57,7 +57,7 @@ public record Question(
         }
 
         Image image(@Nullable String name) {
-            // Deployments pin their images to what they contain.
+            // Deployments pin their images to a digest.
             boolean lacks = name != null
                     && missing.stream().anyMatch(each -> Image.digest(each).equals(Image.digest(name)));
             return new Image(pull.toMillis(), start.toMillis(), lacks, 0, 0, false, healthy.toMillis(), 0);

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Why a service does not have what it wants, in sentences. */
+/** Explains in sentences why a service lacks its desired tasks. */
 final class Reasons {
     private static final List<String> COMPLAINTS = List.of("unable", "failed", "rolling back");
 
     private Reasons() {}
 
     /**
-     * The reasons, the most telling one first; at least one.
+     * The reasons, the most specific first; at least one.
      *
      * @param running how many of its tasks really run
      * @param missed those of its tasks that only the control plane believes to run
@@ -58,7 +58,7 @@ final class Reasons {
         return reasons;
     }
 
-    /** What a task needs and what there is, unless a machine has room. */
+    /** Compares a task's needs with the closest container instance; empty if one has room. */
     private static Optional<String> shortage(ClusterState state, String cluster, Resources needed) {
         List<Worker> open = state.workersOf(cluster)
                 .filter(each -> each.status() == Worker.Status.ACTIVE && each.connected())
@@ -66,14 +66,14 @@ final class Reasons {
         if (open.stream().anyMatch(each -> needed.fitsIn(each.free()))) {
             return Optional.empty();
         }
-        String most = open.stream()
+        String closest = open.stream()
                 .max(Comparator.comparingDouble(each -> share(each.free(), needed)))
                 .map(each -> "the nearest container instance has " + text(each.free()))
                 .orElse("no container instance is left");
-        return Optional.of("each task needs %s; %s".formatted(text(needed), most));
+        return Optional.of("each task needs %s; %s".formatted(text(needed), closest));
     }
 
-    /** How much of a task has room. */
+    /** The fraction of a task that fits in the free resources. */
     private static double share(Resources free, Resources needed) {
         return Math.min(
                 free.cpuUnits() / Math.max(1.0, needed.cpuUnits()),

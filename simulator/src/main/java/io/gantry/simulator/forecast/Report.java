@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of an installation. All times count from the beginning.
+ * The result of a forecast. All times count from its start.
  *
- * @param whole whether in the end all services have what they want, and all deployments are through
+ * @param whole whether at the end all services have their desired tasks and all deployments are complete
  * @param seconds how much time passed
  * @param incidents in the order in which they happened
  * @param services those that are active, or were in the beginning
- * @param tasks without service that were lost with their machines; nobody starts them again
- * @param rooms that are left in the end
+ * @param tasks standalone tasks that were lost with their machines and are not restarted
+ * @param rooms the capacity left at the end
  * @param targetGroups those that a listener forwards to
  * @param loads of the services whose CPU load was stated
  * @param activities in the order in which they happened
@@ -66,9 +66,9 @@ public record Report(
     public record Activity(long atSeconds, String subject, String what) {}
 
     /**
-     * An incident and what came of it.
+     * An incident and its results.
      *
-     * @param good whether it was what was wanted; machines that fail always do what is wanted
+     * @param good whether it succeeded; always true for the loss of machines
      */
     public record Happened(long atSeconds, String what, boolean good, List<String> results) {
         public Happened {
@@ -77,15 +77,15 @@ public record Report(
     }
 
     /**
-     * How a service fared from the first incident on.
+     * A service's statistics from the first incident on.
      *
      * @param minimum tasks that deployments leave running, by minimumHealthyPercent
-     * @param lowest how many tasks really ran when they were fewest
+     * @param lowest the lowest number of tasks that actually ran
      * @param lost tasks that ran on machines that failed
      * @param started tasks that were started
-     * @param incompleteSeconds how long after an incident it had all that it wants again; null if it always had, or has
-     *     not
-     * @param why it has not what it wants in the end; empty if it has
+     * @param incompleteSeconds how long after an incident it regained its desired tasks; null if it never lacked them,
+     *     or still does
+     * @param why the reasons why it lacks its desired tasks at the end; empty if it has them
      */
     public record ServiceReport(
             String cluster,
@@ -112,7 +112,7 @@ public record Report(
     public record LostTask(String cluster, String task, String group, String taskDefinition) {}
 
     /**
-     * What machines of a zone have left for more tasks.
+     * The free and total capacity of a cluster in one zone.
      *
      * @param zone empty for machines that are in none
      * @param instances that take tasks

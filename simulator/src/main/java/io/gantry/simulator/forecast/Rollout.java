@@ -8,7 +8,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that is to have another revision.
+ * A deployment that an incident started.
  *
  * @param revision number of its deployment
  */
@@ -23,20 +23,20 @@ record Rollout(ServiceKey service, long revision) {
                 Long.parseLong(id.substring(PREFIX.length())));
     }
 
-    /** What has become of it, in ECS's words. */
+    /** Its status, in ECS's terms. */
     String text(ClusterState state) {
-        ServiceDeployment way = way(state);
+        ServiceDeployment deployment = way(state);
         String text = "service " + service + ": deployment " + PREFIX + revision;
-        if (way == null) {
+        if (deployment == null) {
             return text;
         }
-        String reason = way.reason();
-        return text + " is " + way.status() + (reason == null ? "" : ": " + reason);
+        String reason = deployment.reason();
+        return text + " is " + deployment.status() + (reason == null ? "" : ": " + reason);
     }
 
     boolean isGood(ClusterState state) {
-        ServiceDeployment way = way(state);
-        return way != null && way.status() == Status.SUCCESSFUL;
+        ServiceDeployment deployment = way(state);
+        return deployment != null && deployment.status() == Status.SUCCESSFUL;
     }
 
     private @Nullable ServiceDeployment way(ClusterState state) {

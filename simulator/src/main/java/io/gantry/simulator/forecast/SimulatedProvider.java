@@ -41,9 +41,9 @@ final class SimulatedProvider implements MachineProvider {
     /** By instance id, the machines that have booted and have no worker's key yet. */
     private final Map<String, WorkerMachine> joining = new TreeMap<>();
 
-    SimulatedProvider(World world, Watch watch, Duration boot) {
+    SimulatedProvider(World world, Watch monitor, Duration boot) {
         this.world = world;
-        this.watch = watch;
+        this.watch = monitor;
         this.boot = boot;
     }
 

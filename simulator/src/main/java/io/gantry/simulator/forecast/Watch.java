@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees what happens and keeps account of every service. What the control plane says of a task counts only as far as its
- * containers really run.
+ * Observes the simulation and keeps statistics for every service. A task counts as running only while its containers
+ * actually run, whatever the control plane records.
  */
 final class Watch implements World.Observer {
     private final Consumer<Step> steps;
@@ -48,19 +48,19 @@ final class Watch implements World.Observer {
     private @Nullable Throwable bug;
 
     /**
-     * A watch that begins with a state.
+     * Starts from the given state.
      *
-     * @param steps is told of every command that is applied
+     * @param steps receives every applied command
      */
-    Watch(ClusterState first, Agenda agenda, Consumer<Step> steps) {
-        this.agenda = agenda;
+    Watch(ClusterState first, Agenda eventQueue, Consumer<Step> steps) {
+        this.agenda = eventQueue;
         this.state = first;
         this.seen = first;
         this.steps = steps;
         first.services().forEach((key, _) -> touched.add(key));
     }
 
-    /** The latest that any node has applied. */
+    /** The latest state that any node has applied. */
     ClusterState state() {
         return state;
     }
@@ -83,7 +83,7 @@ final class Watch implements World.Observer {
         bug = bug == null ? found : bug;
     }
 
-    /** Whatever was thrown that nothing should throw. */
+    /** Throws if simulated code has thrown an unexpected exception. */
     void checkSound() {
         if (bug != null) {
             throw new IllegalStateException("the simulation failed", bug);
@@ -124,11 +124,11 @@ final class Watch implements World.Observer {
                 && containers.getOrDefault(task.id().toString(), 0) > 0;
     }
 
-    /** Something is about to happen to the installation. */
+    /** Called just before an incident is applied. */
     void incident(long nowNanos) {
         look(nowNanos);
         if (incidentNanos < 0) {
-            accounts.values().forEach(account -> account.begin(nowNanos));
+            accounts.values().forEach(each -> each.begin(nowNanos));
         }
         incidentNanos = nowNanos;
     }
@@ -145,7 +145,7 @@ final class Watch implements World.Observer {
         return accounts.computeIfAbsent(service, _ -> new Account());
     }
 
-    /** Brings all accounts up to date. */
+    /** Updates the statistics of the services that changed. */
     void look(long nowNanos) {
         state.tasks().forEachChange(seen.tasks(), (id, task) -> {
             Task before = seen.tasks().get(id);
@@ -161,13 +161,9 @@ final class Watch implements World.Observer {
             Service service = state.services().get(key);
             if (service != null) {
                 boolean scalable = ScalingState.TARGETS.find(state.state(), TargetRow.PREFIX + key) != null;
+                int scaledTo = scalable ? service.desiredCount() : 0;
                 account(key)
-                        .see(
-                                running(service),
-                                isWhole(service, serving(service)),
-                                scalable ? service.desiredCount() : 0,
-                                nowNanos,
-                                incidentNanos);
+                        .see(running(service), isWhole(service, serving(service)), scaledTo, nowNanos, incidentNanos);
             }
         }
         touched.clear();
@@ -202,7 +198,7 @@ final class Watch implements World.Observer {
         return through && serving >= service.desiredCount();
     }
 
-    /** Whether all services have what they want, and no task has changed for a while. */
+    /** Whether all services have their desired tasks, no target is draining, and no task has changed for a while. */
     boolean isQuiet(long nowNanos, Duration quiet) {
         return nowNanos - changedNanos >= quiet.toNanos()
                 && state.state().get(Targets.TABLE).values().noneMatch(target -> target.health() == Health.DRAINING)

@@ -1,6 +1,6 @@
 /**
- * What would become of an installation that exists. A {@link io.gantry.simulator.forecast.Forecast} begins with its
- * state, lets machines fail, drains them and deploys, and reports what that does to its services.
+ * Forecasts for an existing installation. A {@link io.gantry.simulator.forecast.Forecast} starts from its state,
+ * simulates machine failures, drains and deployments, and reports the effect on its services.
  */
 @NullMarked
 package io.gantry.simulator.forecast;

@@ -6,17 +6,17 @@ import io.gantry.common.check.Check;
  * One call of a client.
  *
  * @param client calls of one client follow each other
- * @param name what the call is called in an explanation, such as {@code UpdateService}
- * @param key calls of different keys have nothing to do with each other
+ * @param name the operation's name in an explanation, such as {@code UpdateService}
+ * @param key calls with different keys are independent
  * @param action what was asked for
  * @param invokedNanos before the request was sent
  * @param completedNanos after the answer was there; {@link #NEVER} unless there was a clear one
- * @param <A> what the model lets one ask for
- * @param <R> what is answered
+ * @param <A> the model's action type
+ * @param <R> the answer type
  */
 public record Call<A, R>(
         int client, String name, String key, A action, long invokedNanos, long completedNanos, Outcome<R> outcome) {
-    /** When a call is completed of which nobody knows whether it will have an effect. */
+    /** The completion time of a call whose outcome is unknown. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final double NANOS_PER_SECOND = 1e9;

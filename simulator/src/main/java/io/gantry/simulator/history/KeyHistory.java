@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one key, judged in the order in which they were completed: kept are all states that the object can be
- * in, each with the calls that have taken effect early. Only when a call completes must it have taken effect, so what
- * is kept stays as small as the number of calls under way.
+ * Checks the calls of one key in order of completion. It keeps all states that the object can be in, each with the
+ * in-flight calls that have already taken effect. A call need not take effect before it completes, so the size of this
+ * set depends only on the calls in flight.
  */
 final class KeyHistory<S, A, R> {
     private static final int RECENT = 12;
@@ -30,9 +30,9 @@ final class KeyHistory<S, A, R> {
     private final SortedSet<Integer> unknown = new TreeSet<>();
 
     /**
-     * Where the object can be.
+     * A possible state of the object.
      *
-     * @param taken calls that have taken effect but are not completed, by their place
+     * @param taken the indexes of calls that have taken effect but are not completed
      */
     private record Configuration<S>(S state, Set<Integer> taken) {
         Configuration<S> with(S next, int call) {
@@ -120,7 +120,7 @@ final class KeyHistory<S, A, R> {
             if (next == null) {
                 successors.addAll(explained(at, call.action(), answer));
             } else if (model.isRead(call.action()) && next.equals(at.state)) {
-                // Reading at the first chance bars nothing else from happening.
+                // Applying a read as early as possible excludes no other order.
                 return List.of(at.with(next, candidate));
             } else {
                 successors.add(at.with(next, candidate));
@@ -129,7 +129,7 @@ final class KeyHistory<S, A, R> {
         return successors;
     }
 
-    /** Of unknown calls that asked for the same, the first stands for all. */
+    /** Of unknown calls with equal actions, only the first is tried. */
     private List<Configuration<S>> explained(Configuration<S> at, A action, R answer) {
         var successors = new ArrayList<Configuration<S>>();
         var tried = new HashSet<A>();

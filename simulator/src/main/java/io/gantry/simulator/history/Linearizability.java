@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Judges whether each call can have taken effect at one moment between its invocation and its completion, such that all
+ * Checks whether each call can have taken effect at one moment between its invocation and its completion, such that all
  * answers are those of the model.
  *
  * @see <a href="https://doi.org/10.1145/78969.78972">Linearizability, by Herlihy and Wing</a>
@@ -16,7 +16,7 @@ public final class Linearizability {
 
     private Linearizability() {}
 
-    /** What is wrong with the calls, for each key of which something is; keys are in order. */
+    /** One violation for each key whose calls are not linearizable, in key order. */
     public static <S, A, R> List<Violation> violations(Model<S, A, R> model, List<Call<A, R>> calls) {
         Map<String, List<Call<A, R>>> keys = new TreeMap<>();
         for (Call<A, R> call : calls) {

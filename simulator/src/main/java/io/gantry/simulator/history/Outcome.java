@@ -1,9 +1,9 @@
 package io.gantry.simulator.history;
 
 /**
- * How a call ended, as far as its client can tell.
+ * The result of a call, as far as its client can tell.
  *
- * @param <R> what is answered
+ * @param <R> the answer type
  */
 public sealed interface Outcome<R> {
 
@@ -13,6 +13,6 @@ public sealed interface Outcome<R> {
     /** It was refused: it has had no effect and will have none. */
     record Failed<R>(String reason) implements Outcome<R> {}
 
-    /** Nobody told: it may take effect at any time after it was invoked, or never. */
+    /** No answer arrived: it may take effect at any time after it was invoked, or never. */
     record Unknown<R>(String reason) implements Outcome<R> {}
 }

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the calls of clients that run at the same time.
+ * Records the calls of concurrent clients.
  *
- * @param <A> what the model lets one ask for
- * @param <R> what is answered
+ * @param <A> the model's action type
+ * @param <R> the answer type
  */
 public final class Recorder<A, R> {
-    /** Why nobody knows what becomes of a request that the client repeated by itself. */
+    /** The reason for the unknown outcome of a request that the client retried on its own. */
     public static final String SENT_AGAIN = "sent again";
 
     private final LongSupplier nanoTime;
@@ -30,7 +30,7 @@ public final class Recorder<A, R> {
         this.nanoTime = nanoTime;
     }
 
-    /** To be called before the request is sent, and ended once with what came of it. */
+    /** Records the start of a call. Call it before the request is sent, and end the result exactly once. */
     public Pending begin(int client, String name, String key, A action) {
         long now = nanoTime.getAsLong();
         var call = new Call<A, R>(client, name, key, action, now, Call.NEVER, new Unknown<>("no answer yet"));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Register<V>(V initial) implements Model<V, Action<V>, V> {
 
-    /** What can be done with it. */
+    /** The operations of a register. */
     public sealed interface Action<V> {}
 
     /** Replaces the value. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Sequence() implements Model<Integer, Action, Integer> {
 
-    /** What can be done with it. */
+    /** The operations of a sequence. */
     public enum Action {
         /** Asks for the next number. */
         NEXT,

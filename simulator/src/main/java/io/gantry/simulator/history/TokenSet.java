@@ -10,21 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Things that are made once for each token, however often that is asked for, and are listed from then on. Adding
- * answers the one thing, listing all of them in any order.
+ * A set whose items are created once per token, however often that is requested. Adding returns the token's item;
+ * listing returns all items in any order.
  */
 public record TokenSet() implements Model<Map<String, String>, Action, List<Item>> {
 
-    /** A thing, and the token that it was made for. */
+    /** An item's id, and the token that it was created for. */
     public record Item(String token, String id) {}
 
-    /** What can be done with it. */
+    /** The operations of a token set. */
     public sealed interface Action {}
 
-    /** Makes the token's thing, unless it is there already. */
+    /** Creates the token's item, unless it exists. */
     public record Add(String token) implements Action {}
 
-    /** Asks for all things. */
+    /** Lists all items. */
     public record ListAll() implements Action {}
 
     @Override
@@ -52,7 +52,7 @@ public record TokenSet() implements Model<Map<String, String>, Action, List<Item
                 && listed.stream().allMatch(item -> item.id().equals(state.get(item.token())));
     }
 
-    /** Null if the token has another thing, or the thing another token. */
+    /** Null if the token has another item, or the item another token. */
     private static @Nullable Map<String, String> with(Map<String, String> state, Item item) {
         String present = state.get(item.token());
         if (present != null) {

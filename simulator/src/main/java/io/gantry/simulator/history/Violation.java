@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The shortest beginning of a key's history that no order of its calls explains.
+ * The shortest prefix of a key's history that no order of its calls explains.
  *
- * @param model what the key was to be
+ * @param model the name of the model
  * @param call with whose completion it ends
  * @param possible the states in which the object can have been before, as text
  * @param completed how many calls with a clear outcome were completed before
  * @param recent the last of them
  * @param pending all others that were invoked by then: unknown outcomes, and calls under way
- * @param startNanos what the times count from
+ * @param startNanos the origin of the printed times
  */
 public record Violation(
         String model,
@@ -34,7 +34,7 @@ public record Violation(
         return call.key();
     }
 
-    /** For whoever reads the failure of a test. */
+    /** An explanation for a failure report. */
     @Override
     public String toString() {
         String states = possible.stream().limit(STATES_SHOWN).collect(Collectors.joining(" or "))

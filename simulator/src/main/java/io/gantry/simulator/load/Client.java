@@ -31,7 +31,7 @@ public final class Client {
     private static final int ATTEMPTS = 3;
     private static final String PREFIX = "AmazonEC2ContainerServiceV20141113.";
 
-    /** What the API says when something was thrown that nothing should throw. */
+    /** The API's message for an unexpected exception. */
     private static final String BUG = "An internal error occurred.";
 
     private static final Pattern ERROR =
@@ -44,15 +44,15 @@ public final class Client {
     private final List<String> nodes;
     private final SplittableRandom random;
 
-    /** What came of a call. */
+    /** The result of a call. */
     public sealed interface Result<T> {
 
         record Done<T>(T value) implements Result<T> {}
 
-        /** The control plane will not do it. */
+        /** The control plane rejected the call. */
         record Refused<T>(String error, String message) implements Result<T> {}
 
-        /** Nobody knows whether it was or will be done. */
+        /** The call may or may not take effect. */
         record Unknown<T>(String why) implements Result<T> {}
     }
 
@@ -105,7 +105,7 @@ public final class Client {
                 long pause = 100_000_000L + random.nextLong(900_000_000L);
                 world.agenda().after(pause, () -> attempt(number + 1, headers, body, then));
             } else if (number > 1 && !failed && answer.status() != 200) {
-                // A request without an answer may still be taken up, and not be refused.
+                // The earlier, unanswered attempt may still take effect.
                 then.accept(new HttpAnswer(0, "sent again, and then " + answer.body()));
             } else {
                 then.accept(answer);

@@ -6,9 +6,9 @@ import io.gantry.simulator.node.World;
 import java.util.function.Consumer;
 
 /**
- * What users of a run share.
+ * The context that all users of a run share.
  *
  * @param cluster that all of them work with
- * @param diary is told of their calls, in words
+ * @param trace receives a line for each call
  */
 record Clients(World world, String cluster, PromisesAreKept promises, AnswersAgree answers, Consumer<String> diary) {}

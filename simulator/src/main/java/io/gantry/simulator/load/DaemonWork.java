@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
-/** Has a service with a task on each machine, deploys it anew and deletes it. */
+/** Creates, redeploys and deletes a daemon service. */
 final class DaemonWork {
     private final User user;
     private final Clients all;
@@ -19,9 +19,9 @@ final class DaemonWork {
     private final String name;
     private boolean known;
 
-    DaemonWork(User user, Clients all) {
+    DaemonWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
         this.name = user.name() + "-daemon";
     }
@@ -34,7 +34,7 @@ final class DaemonWork {
         }
     }
 
-    /** Sees to it that it runs for a while without anybody. */
+    /** Deploys a healthy revision before an idle period. */
     void leave(Runnable then) {
         if (known) {
             user.call(Definitions.steady(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));

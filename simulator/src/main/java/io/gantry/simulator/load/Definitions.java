@@ -8,7 +8,7 @@ import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 
-/** Task definitions of all sorts, some of them bad. */
+/** Generates random task definitions, some of them faulty. */
 final class Definitions {
     private static final String NEVER_HEALTHY = "bad_healthy-999999";
     private static final List<String> GOOD = List.of("app", "app_pull-30", "app_stubborn", "app_healthy-20", "other");
@@ -17,23 +17,23 @@ final class Definitions {
 
     private Definitions() {}
 
-    /** One for a service, which is to run until it is stopped. */
+    /** A service's definition, faulty one time in six. */
     static RegisterTaskDefinitionRequest some(String family, SplittableRandom random) {
         List<String> images = random.nextInt(6) == 0 ? BAD : GOOD;
         return of(family, images.get(random.nextInt(images.size())), random);
     }
 
-    /** One for a service that nobody looks after for a while. */
+    /** A healthy definition, for a service in an idle period. */
     static RegisterTaskDefinitionRequest steady(String family, SplittableRandom random) {
         return of(family, GOOD.getFirst(), random);
     }
 
-    /** One for a service whose tasks exit soon after they start. */
+    /** A definition whose tasks exit soon after they start. */
     static RegisterTaskDefinitionRequest crashing(String family, SplittableRandom random) {
         return of(family, "bad_exit-1_after-2", random);
     }
 
-    /** One for a task that ends by itself. */
+    /** A definition whose tasks exit on their own. */
     static RegisterTaskDefinitionRequest job(String family, SplittableRandom random) {
         String image = "job_after-%d_exit-%d".formatted(5 + random.nextInt(120), random.nextInt(2));
         return of(family, image, random);

@@ -9,15 +9,15 @@ import software.amazon.awssdk.services.ecs.model.DeregisterContainerInstanceResp
 import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateResponse;
 
-/** Drains machines and takes them into use again, or replaces them by new ones. */
+/** Drains, reactivates and replaces container instances. */
 final class MachineWork {
     private final User user;
     private final Clients all;
     private final SplittableRandom random;
 
-    MachineWork(User user, Clients all) {
+    MachineWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
     }
 
@@ -39,7 +39,7 @@ final class MachineWork {
         }
     }
 
-    /** Takes a machine out of the cluster and switches it off; another one comes in its place. */
+    /** Deregisters a container instance, removes its machine and starts a new one. */
     private void replace(WorkerMachine machine, String arn, Runnable then) {
         var request = DeregisterContainerInstanceRequest.builder()
                 .cluster(all.cluster())

@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TagResourceRequest;
 import software.amazon.awssdk.services.ecs.model.TagResourceResponse;
 
-/** Writes and reads a few tags that all users share, each value once: registers for all to see. */
+/** Writes and reads a few shared tags as registers for the linearizability check. Each value is written once. */
 final class NoteWork {
     private static final List<String> REGISTERS = List.of("r0", "r1", "r2");
 
@@ -25,12 +25,12 @@ final class NoteWork {
     private final String arn;
     private int written;
 
-    NoteWork(User user, Clients all) {
+    NoteWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
         this.arn = "arn:aws:ecs:%s:%s:cluster/%s"
-                .formatted(ControlNode.REALM.region(), ControlNode.REALM.account(), all.cluster());
+                .formatted(ControlNode.REALM.region(), ControlNode.REALM.account(), context.cluster());
     }
 
     void work(Runnable then) {

@@ -33,12 +33,12 @@ final class ServiceWork {
     private final Clients all;
     private final SplittableRandom random;
 
-    /** What the user believes them to want; {@code GONE} for those that are not there. */
+    /** The desired count of each service, as far as the user knows; {@code GONE} if it does not exist. */
     private final Map<String, Integer> known = new HashMap<>();
 
-    ServiceWork(User user, Clients all) {
+    ServiceWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
     }
 
@@ -68,7 +68,7 @@ final class ServiceWork {
         }
     }
 
-    /** Sees to it that they run for a while without anybody. */
+    /** Deploys healthy revisions before an idle period. */
     void leave(Runnable then) {
         leave(0, then);
     }
@@ -149,7 +149,7 @@ final class ServiceWork {
                 });
     }
 
-    /** Stops what is under way. */
+    /** Stops the deployment in progress, if there is one. */
     private void stopDeployment(String name, Runnable then) {
         var request = ListServiceDeploymentsRequest.builder()
                 .cluster(all.cluster())
@@ -193,7 +193,7 @@ final class ServiceWork {
                 if (error.equals("ServiceNotFoundException") || error.equals("ServiceNotActiveException")) {
                     known.put(name, GONE);
                 } else if (known.getOrDefault(name, GONE) == GONE) {
-                    // It is there after all, of an earlier call without an answer.
+                    // An earlier, unanswered call has created it.
                     known.put(name, 0);
                 }
             }

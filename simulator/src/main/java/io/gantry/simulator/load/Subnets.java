@@ -45,14 +45,14 @@ final class Subnets {
     static void create(World world) {
         for (LogNode node : world.group().running()) {
             State state = node.state();
-            InstallationIdentity realm = state.realm();
+            InstallationIdentity identity = state.realm();
             if (Ec2State.SUBNETS.find(state, SHARED) != null) {
                 return;
             }
-            if (realm != null && node.role().leading()) {
+            if (identity != null && node.role().leading()) {
                 var writes = List.of(
-                        put(state, realm, ZONAL, "172.31.100.0/28", "zone-0"),
-                        put(state, realm, SHARED, "172.31.101.0/28", "us-east-1a"));
+                        put(state, identity, ZONAL, "172.31.100.0/28", "zone-0"),
+                        put(state, identity, SHARED, "172.31.101.0/28", "us-east-1a"));
                 var _ = node.submit(new Ec2Change(Ec2Change.revisionOf(state), writes, List.of()));
             }
         }
@@ -60,8 +60,8 @@ final class Subnets {
     }
 
     private static Command.Atomic.Step put(
-            State state, InstallationIdentity realm, String id, String cidr, String zone) {
+            State state, InstallationIdentity identity, String id, String cidr, String zone) {
         return new Command.Atomic.Step(new ResourceCommands.PutResource(
-                VpcRows.subnet(realm.home(), id, DefaultVpc.id(state), cidr, zone, false)));
+                VpcRows.subnet(identity.home(), id, DefaultVpc.id(state), cidr, zone, false)));
     }
 }

@@ -31,9 +31,9 @@ final class TaskSetWork {
     private @Nullable String serving;
     private @Nullable String next;
 
-    TaskSetWork(User user, Clients all) {
+    TaskSetWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
         this.name = user.name() + "-sets";
     }
@@ -51,7 +51,7 @@ final class TaskSetWork {
         }
     }
 
-    /** Takes the service down, since nobody looks after it for a while. */
+    /** Deletes the service before an idle period. */
     void leave(Runnable then) {
         if (!known) {
             then.run();
@@ -114,7 +114,7 @@ final class TaskSetWork {
         user.call(request, UpdateTaskSetResponse.class, _ -> then.run());
     }
 
-    /** The new set serves from now on, and the one before goes. */
+    /** Makes the task set primary, and deletes the previous one. */
     private void lead(String set, Runnable then) {
         var request = UpdateServicePrimaryTaskSetRequest.builder()
                 .cluster(all.cluster())

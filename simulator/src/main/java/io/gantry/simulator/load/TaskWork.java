@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionResponse;
 
-/** Runs, stops, protects and looks at tasks, also those of others. */
+/** Runs, lists, stops, protects and describes tasks, including those of other users. */
 final class TaskWork {
     private final User user;
     private final Clients all;
@@ -26,9 +26,9 @@ final class TaskWork {
     private final List<String> seen = new ArrayList<>();
     private int runs;
 
-    TaskWork(User user, Clients all) {
+    TaskWork(User user, Clients context) {
         this.user = user;
-        this.all = all;
+        this.all = context;
         this.random = user.random();
     }
 
@@ -53,13 +53,13 @@ final class TaskWork {
     private void run(Runnable then) {
         int count = 1 + random.nextInt(5);
         List<Tag> tags = Wishes.ofTask(random);
-        int most = count * (1 + Wishes.retries(tags));
+        int maxTasks = count * (1 + Wishes.retries(tags));
         var request = RunTaskRequest.builder()
                 .cluster(all.cluster())
                 .taskDefinition(user.name() + "-job")
                 .count(count)
                 .networkConfiguration(Subnets.of(user.name() + "-job"))
-                .startedBy(CallsStartOnce.startedBy(user.name() + '-' + ++runs, most))
+                .startedBy(CallsStartOnce.startedBy(user.name() + '-' + ++runs, maxTasks))
                 .tags(tags)
                 .build();
         user.call(request, RunTaskResponse.class, result -> {

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import software.amazon.awssdk.core.SdkPojo;
 
-/** Somebody who does one thing after the other, and thinks in between. */
+/** A simulated user, who runs one random operation at a time with pauses in between. */
 public final class User {
     private static final int SHORTEST_MILLIS = 200;
 
@@ -25,18 +25,18 @@ public final class User {
     private final int thinkMillis;
     private boolean tired;
 
-    User(int number, Clients all, Duration thinking, SplittableRandom random) {
+    User(int number, Clients context, Duration thinkTime, SplittableRandom random) {
         this.number = number;
-        this.all = all;
+        this.all = context;
         this.random = random;
-        this.client = new Client(all.world(), name(), random.split());
-        this.thinkMillis = Math.toIntExact(thinking.toMillis());
-        this.services = new ServiceWork(this, all);
-        this.daemons = new DaemonWork(this, all);
-        this.sets = new TaskSetWork(this, all);
-        this.tasks = new TaskWork(this, all);
-        this.machines = new MachineWork(this, all);
-        this.notes = new NoteWork(this, all);
+        this.client = new Client(context.world(), name(), random.split());
+        this.thinkMillis = Math.toIntExact(thinkTime.toMillis());
+        this.services = new ServiceWork(this, context);
+        this.daemons = new DaemonWork(this, context);
+        this.sets = new TaskSetWork(this, context);
+        this.tasks = new TaskWork(this, context);
+        this.machines = new MachineWork(this, context);
+        this.notes = new NoteWork(this, context);
     }
 
     int number() {
@@ -55,7 +55,7 @@ public final class User {
         return all.world().agenda();
     }
 
-    /** Goes on with the next thing after a while, or in a few hours. */
+    /** Schedules the next operation, after a pause or in the next busy period. */
     void begin() {
         if (Rhythm.isBusy(agenda().nowNanos())) {
             agenda().after(pause(), this::work);
@@ -72,7 +72,7 @@ public final class User {
         return (SHORTEST_MILLIS + random.nextInt(2 * thinkMillis)) * 1_000_000L;
     }
 
-    /** Does nothing more. */
+    /** Starts no further operations. */
     void end() {
         tired = true;
     }
@@ -98,7 +98,7 @@ public final class User {
         }
     }
 
-    /** Calls an operation and notes down what came of it. */
+    /** Calls an operation and traces its result. */
     <T extends SdkPojo> void call(SdkPojo request, Class<T> response, Consumer<Result<T>> then) {
         client.call(request, response, result -> {
             all.diary().accept(name() + ": " + words(request) + ": " + words(result));

@@ -10,33 +10,33 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** The users of an installation, all busy at the same time. */
+/** The concurrent users of an installation. */
 public final class Users {
     private final List<User> users = new ArrayList<>();
     private final List<PoolUser> poolUsers = new ArrayList<>();
     private final World world;
 
     /**
-     * Users who have not begun.
+     * Creates the users without starting them.
      *
-     * @param thinking between two calls of a user, on average
-     * @param promises is told what they were promised
-     * @param answers is told what they write down and read
-     * @param diary is told of their calls, in words
+     * @param thinkTime the average time between two calls of a user
+     * @param promises records acknowledged and unanswered changes of services
+     * @param answers records their reads and writes of tags
+     * @param trace receives a line for each call
      */
     public Users(
             World world,
             String cluster,
             int count,
-            Duration thinking,
+            Duration thinkTime,
             SplittableRandom random,
             PromisesAreKept promises,
             AnswersAgree answers,
-            Consumer<String> diary) {
+            Consumer<String> trace) {
         this.world = world;
-        var all = new Clients(world, cluster, promises, answers, diary);
+        var context = new Clients(world, cluster, promises, answers, trace);
         for (int i = 1; i <= count; i++) {
-            users.add(new User(i, all, thinking, random.split()));
+            users.add(new User(i, context, thinkTime, random.split()));
         }
         if (count > 0) {
             poolUsers.add(new PoolUser(world, "eu-west-1", random.split()));
@@ -52,7 +52,7 @@ public final class Users {
         poolUsers.forEach(PoolUser::begin);
     }
 
-    /** What they have begun still comes to its end. */
+    /** Stops the users; operations in progress still finish. */
     public void end() {
         users.forEach(User::end);
         poolUsers.forEach(PoolUser::end);

@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategyType;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** What users ask for beside the usual: where tasks go, how they are deployed, what they need. */
+/** Generates random request options: placement, deployment configuration and tags. */
 final class Wishes {
     private static final String RETRIES = "gantry:retries";
     private static final List<PlacementStrategy> PLACES = List.of(
@@ -69,7 +69,7 @@ final class Wishes {
                         .build();
     }
 
-    /** How a service is deployed. */
+    /** A random deployment configuration. */
     static DeploymentConfiguration ofDeployments(SplittableRandom random) {
         int minimum = List.of(0, 50, 100).get(random.nextInt(3));
         int maximum = List.of(150, 200, 100).get(random.nextInt(minimum < 100 ? 3 : 2));
@@ -104,7 +104,7 @@ final class Wishes {
         }
     }
 
-    /** What a single task asks for; mostly nothing. */
+    /** Random tags for a standalone task. */
     static List<Tag> ofTask(SplittableRandom random) {
         var tags = new ArrayList<Tag>();
         some(random, 4, tags, "gantry:wait-for-capacity", 10 + random.nextInt(100) + "s");
@@ -115,7 +115,7 @@ final class Wishes {
         return tags;
     }
 
-    /** How often a task with these tags is started again at most. */
+    /** The maximum number of retries of a task with these tags. */
     static int retries(List<Tag> tags) {
         return tags.stream()
                 .filter(tag -> tag.key().equals(RETRIES))

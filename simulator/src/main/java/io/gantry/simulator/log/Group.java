@@ -19,12 +19,12 @@ public final class Group {
     private final Vows vows = new Vows();
 
     /**
-     * A group of which nobody runs yet.
+     * Creates a group with no running node.
      *
-     * @param ids of its members
+     * @param ids of its nodes
      */
-    public Group(Agenda agenda, Network network, List<String> ids) {
-        this.agenda = agenda;
+    public Group(Agenda eventQueue, Network network, List<String> ids) {
+        this.agenda = eventQueue;
         this.network = network;
         this.ids = List.copyOf(ids);
     }
@@ -51,7 +51,7 @@ public final class Group {
         return vows;
     }
 
-    /** By which a member makes its state, in one of its lives. */
+    /** The transition function for one incarnation of a node. */
     Transition transition() {
         return outcomes.forNode();
     }
@@ -64,7 +64,10 @@ public final class Group {
         running.remove(node.id(), node);
     }
 
-    /** Has something done by a member once a message gets there; it may be down, or another life. */
+    /**
+     * Runs {@code arrival} on the target node when the message arrives. The node may have restarted; if it is down, the
+     * message is dropped.
+     */
     void send(String from, String to, Consumer<LogNode> arrival) {
         network.send(from, to, () -> {
             LogNode node = running.get(to);

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes commands from a node's queue to the leader, one batch at a time, and the replies back. A batch without an
- * answer is offered again under the same number, to whoever leads then.
+ * Sends commands from a node's queue to the leader, one batch at a time, and delivers the replies. An unanswered batch
+ * is sent again under the same number, to the current leader.
  */
 final class Lane {
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -31,13 +31,13 @@ final class Lane {
     private @Nullable Ride ride;
     private long rides;
 
-    /** A command and whoever waits for it. */
+    /** A queued command with its deadline and future. */
     record Submitted(Command command, long deadlineNanos, CompletableFuture<Committed> done) {}
 
-    /** What became of an offer; without replies, who may take it instead. */
+    /** The response to a batch; without replies, {@code leader} is the node to try next. */
     record Answer(long index, @Nullable List<Reply> replies, String leader) {}
 
-    /** A batch on its way. */
+    /** A batch that awaits its replies. */
     private final class Ride {
         private final long number;
         private final List<Submitted> batch;
@@ -59,26 +59,26 @@ final class Lane {
                 fail(LogUnavailable.noQuorum("no answer of a leader"));
                 return;
             }
-            int mine = ++attempt;
+            int ownAttempt = ++attempt;
             String target = hint.isEmpty() ? node.leader() : hint;
             if (target.isEmpty()) {
-                loop.after(PAUSE, () -> offerIfStill(mine, ""));
+                loop.after(PAUSE, () -> offerIfStill(ownAttempt, ""));
                 return;
             }
-            loop.after(ANSWER, () -> offerIfStill(mine, ""));
-            node.offer(target, new Batch(id, number), bytes, answer -> answered(mine, answer));
+            loop.after(ANSWER, () -> offerIfStill(ownAttempt, ""));
+            node.offer(target, new Batch(id, number), bytes, answer -> answered(ownAttempt, answer));
         }
 
-        private void offerIfStill(int mine, String hint) {
-            if (mine == attempt) {
+        private void offerIfStill(int ownAttempt, String hint) {
+            if (ownAttempt == attempt) {
                 offer(hint);
             }
         }
 
-        private void answered(int mine, Answer answer) {
+        private void answered(int ownAttempt, Answer answer) {
             List<Reply> replies = answer.replies();
             if (replies == null) {
-                loop.after(PAUSE, () -> offerIfStill(mine, answer.leader()));
+                loop.after(PAUSE, () -> offerIfStill(ownAttempt, answer.leader()));
                 return;
             }
             if (ride != this) {
@@ -108,7 +108,7 @@ final class Lane {
         this.id = id;
     }
 
-    /** Takes what waits, if the batch before is over. */
+    /** Sends the queued commands, unless a batch is in flight. */
     void look() {
         if (ride != null || queue.isEmpty()) {
             return;

@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member keeps on its disk. Writes become durable in their order, all that wait at once; when the machine loses
- * power, of those that were not durable only the first few are there.
+ * The disk of a Raft member. Writes become durable in order, all pending ones in one flush; after a power loss only a
+ * prefix of the pending writes remains.
  */
 public final class LogDisk {
     private static final long USUAL_NANOS = 500_000;
@@ -26,27 +26,27 @@ public final class LogDisk {
     private @Nullable String vote;
     private @Nullable SnapshotImage image;
 
-    /** A change of the disk, and whom to tell when it is durable. */
+    /** A write, and the callback for when it is durable. */
     private record Write(Runnable change, Runnable done) {}
 
-    public LogDisk(Agenda agenda, SplittableRandom random) {
-        this.agenda = agenda;
+    public LogDisk(Agenda eventQueue, SplittableRandom random) {
+        this.agenda = eventQueue;
         this.random = random;
     }
 
-    /** Is what a new installation begins with; to be said before anything is written. */
+    /** Sets the initial snapshot; must be called before any write. */
     public void begin(SnapshotImage first) {
         term = first.term();
         image = first;
         records.reset(first.index(), first.term());
     }
 
-    /** How long a write usually takes from now on. */
+    /** Sets the average duration of a flush; 0 restores the default. */
     public void delay(long nanos) {
         delayNanos = nanos == 0 ? USUAL_NANOS : nanos;
     }
 
-    /** Whether nothing more can be written. */
+    /** Sets whether the disk is full. */
     public void full(boolean now) {
         full = now;
     }
@@ -105,7 +105,7 @@ public final class LogDisk {
                 () -> {});
     }
 
-    /** Keeps a snapshot that another member has sent, and no log. */
+    /** Stores a snapshot received from the leader, and discards the log. */
     void replace(SnapshotImage newImage, Runnable done) {
         write(
                 () -> {
@@ -149,9 +149,9 @@ public final class LogDisk {
     }
 
     /**
-     * The program that wrote is gone.
+     * Handles the death of the writing program.
      *
-     * @param power whether the machine's power is gone too: then the rest is lost
+     * @param power whether the machine lost power too, which loses a random suffix of the pending writes
      */
     public void crash(boolean power) {
         if (flush != null) {

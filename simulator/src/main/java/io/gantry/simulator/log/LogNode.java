@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.utils.SeekableInMemoryByteChannel;
 
 /**
- * One life of a control-plane node's log: the copy of the state and the read barrier are those of real nodes, what
- * carries the entries is {@link Member}.
+ * The log of one incarnation of a node. The replicated state and the read barrier are those of real nodes;
+ * {@link Member} replicates the entries.
  */
 public final class LogNode implements CommandLog, Replica {
     private static final Duration BOUND = Duration.ofMillis(4_500);
@@ -64,14 +64,14 @@ public final class LogNode implements CommandLog, Replica {
     private Role role = new Role(0, "", false);
 
     /**
-     * How much of the log is kept.
+     * The limits for log compaction.
      *
      * @param snapshot entries after which a snapshot is taken
      * @param slack entries that stay in the log behind a snapshot
      */
     public record Limits(int snapshot, int slack) {}
 
-    /** Sees what this node makes of the log. */
+    /** Observes the entries that this node applies. */
     @FunctionalInterface
     public interface Onlooker {
 
@@ -79,16 +79,16 @@ public final class LogNode implements CommandLog, Replica {
         void applied(String node, List<Command> commands, Applied done);
     }
 
-    /** Who waits for a batch that this node has put into the log. */
+    /** A batch that this node has appended, and the callback for its answer. */
     private record Asked(Batch batch, Consumer<Answer> answer) {
 
-        /** Another leader has put something else there: nobody knows what became of the batch. */
+        /** Leadership has changed, so the outcome of the batch is unknown. */
         void lost(String leader) {
             answer.accept(new Answer(0, null, leader));
         }
     }
 
-    /** Begins with what the disk holds. */
+    /** Restores the node from its disk. */
     public LogNode(
             String id,
             Group group,
@@ -96,7 +96,7 @@ public final class LogNode implements CommandLog, Replica {
             LogDisk disk,
             Limits limits,
             SplittableRandom random,
-            Onlooker onlooker) {
+            Onlooker observer) {
         this.id = id;
         this.group = group;
         this.program = program;
@@ -105,7 +105,7 @@ public final class LogNode implements CommandLog, Replica {
         this.copy = new ReplicatedState(Release.OWN, group.transition());
         this.clock = new LogClock(program.host().clock());
         this.applied = new AppliedIndex(loop);
-        this.onlooker = onlooker;
+        this.onlooker = observer;
         group.vows().join(id, disk);
         SnapshotImage image = disk.image();
         if (image != null) {
@@ -118,7 +118,7 @@ public final class LogNode implements CommandLog, Replica {
         }
     }
 
-    /** Takes part in the group from now on. */
+    /** Joins the group. */
     public void start() {
         group.add(this);
         program.onEnd(() -> group.remove(this));
@@ -129,7 +129,7 @@ public final class LogNode implements CommandLog, Replica {
         return id;
     }
 
-    /** Its id, and where it stands in its group. */
+    /** Its id and Raft status. */
     @Override
     public String toString() {
         return id + ": " + member;
@@ -143,7 +143,7 @@ public final class LogNode implements CommandLog, Replica {
         return program.host().clock().nanoTime();
     }
 
-    /** What time it is in the log. */
+    /** The log's clock. */
     public LogClock clock() {
         return clock;
     }
@@ -183,7 +183,7 @@ public final class LogNode implements CommandLog, Replica {
         }
     }
 
-    /** As it goes through a file in earnest. */
+    /** Serializes and reads back the snapshot, as a real node does with its file. */
     private void restore(SnapshotImage image) {
         try {
             var bytes = new ByteArrayOutputStream();
@@ -198,10 +198,10 @@ public final class LogNode implements CommandLog, Replica {
 
     private void apply(LogRecord entry) {
         Batch batch = entry.batch();
-        Asked asked = waiting.remove(entry.index());
-        if (asked != null && !asked.batch().equals(batch)) {
-            asked.lost(member.leader());
-            asked = null;
+        Asked pending = waiting.remove(entry.index());
+        if (pending != null && !pending.batch().equals(batch)) {
+            pending.lost(member.leader());
+            pending = null;
         }
         if (batch == null) {
             applied.set(entry.index());
@@ -212,8 +212,8 @@ public final class LogNode implements CommandLog, Replica {
         applied.set(entry.index());
         copy.tell(done);
         onlooker.applied(id, entry.entry().commands(), done);
-        if (asked != null) {
-            asked.answer().accept(new Answer(entry.index(), done.replies(), id));
+        if (pending != null) {
+            pending.answer().accept(new Answer(entry.index(), done.replies(), id));
         }
         if (member.length() >= limits.snapshot() + limits.slack()) {
             loop.run(this::compactIfLong);
@@ -235,12 +235,12 @@ public final class LogNode implements CommandLog, Replica {
         if (!now.leading() && !waiting.isEmpty()) {
             List<Asked> all = List.copyOf(waiting.values());
             waiting.clear();
-            all.forEach(asked -> asked.lost(now.leader()));
+            all.forEach(pending -> pending.lost(now.leader()));
         }
         List.copyOf(roleListeners).forEach(listener -> listener.accept(now));
     }
 
-    /** Takes a batch to a node that may lead. The answer may never come. */
+    /** Sends a batch to the presumed leader. The answer may never come. */
     void offer(String target, Batch batch, byte[] bytes, Consumer<Answer> answer) {
         if (target.equals(id)) {
             loop.run(() -> take(batch, bytes, answer));

@@ -5,7 +5,7 @@ import io.gantry.control.kernel.raft.codec.LogCodec;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of the log. All members share its content, which nobody changes. */
+/** An immutable log entry, shared by all Raft members. */
 final class LogRecord {
     private static final byte[] NOTHING = {};
 

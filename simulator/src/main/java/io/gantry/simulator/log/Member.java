@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a group that keeps a log: a plain model of Raft, with trial votes, for what Ratis does in earnest.
- * Everything happens on the member's loop.
+ * A Raft member: a simple model of Raft with pre-votes, which stands in for Ratis. All of it runs on one loop.
  *
  * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus Algorithm</a>
  */
@@ -53,23 +52,23 @@ final class Member {
     private long committed;
     private long applied;
 
-    /** What a member says to the others, and to the node that it belongs to. */
+    /** The callbacks through which a Raft member reaches its peers and its own node. */
     interface Outlet {
         void send(String to, Message message);
 
         /** The next entry is committed. */
         void apply(LogRecord entry);
 
-        /** Another member has sent the state as a whole. */
+        /** The leader has sent a snapshot. */
         void install(SnapshotImage image);
 
-        /** Who leads, the term, or whether this member is ready to lead may have changed. */
+        /** The leader, the term or this node's readiness to lead may have changed. */
         void roleChanged();
 
         SnapshotImage image(long term, long index);
     }
 
-    /** How far another member is, as its leader knows it. */
+    /** The leader's view of a follower's progress. */
     private static final class Follower {
         private long next;
         private long agreed;
@@ -83,10 +82,10 @@ final class Member {
         }
     }
 
-    /** A member with what its disk holds. */
-    Member(String self, List<String> members, Outlet out, LogDisk disk, Program program, SplittableRandom random) {
+    /** Restores the Raft member from its disk. */
+    Member(String self, List<String> ids, Outlet out, LogDisk disk, Program program, SplittableRandom random) {
         this.self = self;
-        this.others = members.stream().filter(member -> !member.equals(self)).toList();
+        this.others = ids.stream().filter(id -> !id.equals(self)).toList();
         this.out = out;
         this.disk = disk;
         this.program = program;
@@ -114,7 +113,7 @@ final class Member {
         return leader;
     }
 
-    /** Whether this member leads and has applied all of earlier terms. */
+    /** Whether this node leads and has applied all entries of earlier terms. */
     boolean ready() {
         return leading && applied >= readyIndex;
     }
@@ -135,7 +134,7 @@ final class Member {
     /**
      * Appends a batch of commands at the leader.
      *
-     * @return its index; 0 if this member does not lead
+     * @return its index; 0 if this node is not ready to lead
      */
     long append(Batch batch, byte[] bytes) {
         if (!ready()) {
@@ -146,7 +145,7 @@ final class Member {
         return entry.index();
     }
 
-    /** Keeps a snapshot of what has been applied, and only so many entries before it. */
+    /** Snapshots the applied state, and keeps only {@code slack} entries before it. */
     void compact(long slack) {
         long index = applied;
         long kept = Math.max(records.baseIndex(), index - slack);
@@ -186,21 +185,21 @@ final class Member {
         disk.writeVote(ownTerm, self, act(() -> askIfStill(ownTerm)));
     }
 
-    /** While the disk was slow, a trial for the next term may have begun; this goes first. */
+    /** A pre-vote for the next term may have begun while the disk was slow; this election takes precedence. */
     private void askIfStill(long ownTerm) {
         if (term == ownTerm && !leading) {
             ask(ownTerm, false);
         }
     }
 
-    /** A trial changes nothing: who cannot win disturbs nobody. */
-    private void ask(long wantedTerm, boolean trial) {
+    /** A pre-vote changes no term, so a node that cannot win does not disrupt the group. */
+    private void ask(long wantedTerm, boolean preVote) {
         canvassTerm = wantedTerm;
         votes.clear();
         votes.add(self);
-        var question = new AskVote(self, wantedTerm, records.lastTerm(), records.lastIndex(), trial);
+        var question = new AskVote(self, wantedTerm, records.lastTerm(), records.lastIndex(), preVote);
         others.forEach(other -> out.send(other, question));
-        count(trial);
+        count(preVote);
     }
 
     private Runnable act(Runnable task) {
@@ -219,7 +218,7 @@ final class Member {
         out.roleChanged();
     }
 
-    /** Follows whoever leads a later term. */
+    /** Becomes a follower if the term is later than the current one. */
     private void follow(long newTerm) {
         if (newTerm > term) {
             begin(newTerm, null);
@@ -263,19 +262,19 @@ final class Member {
             return;
         }
         boolean expected = answer.term() == canvassTerm && !leading;
-        boolean stillTrial = answer.trial() && term == canvassTerm - 1;
+        boolean stillPreVote = answer.trial() && term == canvassTerm - 1;
         boolean stillElection = !answer.trial() && term == canvassTerm;
-        if (expected && (stillTrial || stillElection)) {
+        if (expected && (stillPreVote || stillElection)) {
             votes.add(answer.from());
             count(answer.trial());
         }
     }
 
-    private void count(boolean trial) {
+    private void count(boolean preVote) {
         if (2 * votes.size() <= others.size() + 1) {
             return;
         }
-        if (trial) {
+        if (preVote) {
             stand();
         } else {
             lead();
@@ -302,7 +301,7 @@ final class Member {
                 .filter(each -> now() - each.heardNanos < LONGEST_NANOS)
                 .count();
         if (2 * (heardOf + 1) <= others.size() + 1) {
-            // Others may have elected somebody else by now.
+            // The others may have elected another leader by now.
             begin(term, vote);
             return;
         }
@@ -380,7 +379,7 @@ final class Member {
         applyAll();
     }
 
-    /** Whether somebody leads this member's term; who leads an earlier one is told so. */
+    /** Whether the sender leads the current or a later term; a stale leader is sent the current term. */
     private boolean hears(String from, long led) {
         if (led < term) {
             out.send(from, new Appended(self, term, false, 0));
@@ -434,7 +433,7 @@ final class Member {
         }
     }
 
-    /** What a majority has is committed, if it is of this term. */
+    /** Commits the highest entry that a majority has, if it is of this term. */
     private void commit() {
         long[] agreed = new long[others.size() + 1];
         int at = 0;

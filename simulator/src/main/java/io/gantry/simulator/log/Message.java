@@ -3,7 +3,7 @@ package io.gantry.simulator.log;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import java.util.List;
 
-/** What members of a group tell each other, as in the paper on Raft. */
+/** A message between Raft members, as in the Raft paper. */
 sealed interface Message {
 
     String from();
@@ -13,7 +13,7 @@ sealed interface Message {
     /**
      * Asks for a vote.
      *
-     * @param trial whether it is only to find out who would give one
+     * @param preVote whether it only asks if the vote would be granted
      */
     record AskVote(String from, long term, long lastTerm, long lastIndex, boolean trial) implements Message {}
 
@@ -32,6 +32,6 @@ sealed interface Message {
      */
     record Appended(String from, long term, boolean agrees, long index) implements Message {}
 
-    /** The state as a whole, for a member that is too far behind. */
+    /** A snapshot for a follower that is too far behind. */
     record Install(String from, long term, SnapshotImage image) implements Message {}
 }

@@ -3,7 +3,7 @@ package io.gantry.simulator.log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The log of one member from some entry on; what was before is in a snapshot. */
+/** The log of one Raft member after a base index; earlier entries are in a snapshot. */
 final class Records {
     private final ArrayList<LogRecord> list = new ArrayList<>();
     private long baseIndex;
@@ -42,13 +42,13 @@ final class Records {
         return list.get((int) (index - baseIndex - 1));
     }
 
-    /** At most so many entries from one on. */
-    List<LogRecord> from(long index, int most) {
+    /** Up to {@code limit} entries, starting at {@code index}. */
+    List<LogRecord> from(long index, int limit) {
         int begin = (int) (index - baseIndex - 1);
-        return List.copyOf(list.subList(begin, Math.min(list.size(), begin + most)));
+        return List.copyOf(list.subList(begin, Math.min(list.size(), begin + limit)));
     }
 
-    /** Puts an entry at its place; another one there, and all after it, are gone. */
+    /** Stores an entry at its index, truncating the log from there. */
     void put(LogRecord entry) {
         cut(entry.index());
         list.add(entry);
@@ -61,7 +61,7 @@ final class Records {
         }
     }
 
-    /** Forgets entries up to one that is here. */
+    /** Discards the entries up to and including {@code index}. */
     void forget(long index) {
         if (index > baseIndex) {
             long term = termAt(index);
@@ -71,7 +71,7 @@ final class Records {
         }
     }
 
-    /** Begins anew after an entry that is in a snapshot. */
+    /** Empties the log, which continues after a snapshot's last entry. */
     void reset(long index, long term) {
         list.clear();
         baseIndex = index;

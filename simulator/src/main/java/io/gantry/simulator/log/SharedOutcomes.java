@@ -10,17 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * What commands have made of the state, worked out once for all nodes that had the same state before. A simulation
- * would else spend most of its time on doing the same again. Now and then it is done again all the same, as it must
- * give the same.
+ * Caches the outcome of each command for all nodes that had the same state before it, as a simulation would otherwise
+ * spend most of its time applying commands repeatedly. A sample is applied again to verify that apply is deterministic.
  */
 final class SharedOutcomes {
-    /** So far may a node lag behind without doing its own work. */
+    /** A node that lags by more commands applies them itself. */
     private static final int KEPT = 4_096;
 
     private static final int DOUBTED = 64;
 
-    /** So many commands after a comparison there may be another one. */
+    /** The minimum number of commands between two full comparisons of states. */
     private static final int COMPARED = 256;
 
     private final SequencedMap<Long, Step> steps = new LinkedHashMap<>();
@@ -31,7 +30,7 @@ final class SharedOutcomes {
             return new Step(before, command, at, Transitions.apply(before, command, at));
         }
 
-        @SuppressWarnings("ReferenceEquality") // All members share the entries of the log.
+        @SuppressWarnings("ReferenceEquality") // All Raft members share the entries of the log.
         boolean isOf(Command other, long at) {
             return command == other && proposedAtMillis == at;
         }
@@ -46,7 +45,7 @@ final class SharedOutcomes {
         }
     }
 
-    /** For one life of a node. */
+    /** The transition function for one incarnation of a node. */
     Transition forNode() {
         return new Shared();
     }
@@ -55,7 +54,7 @@ final class SharedOutcomes {
         private long nextComparison;
 
         @Override
-        @SuppressWarnings("ReferenceEquality") // What is equal but not the same takes long to see.
+        @SuppressWarnings("ReferenceEquality") // Comparing states for equality is expensive.
         public Outcome apply(State before, Command command, long proposedAtMillis) {
             Step known = steps.get(before.sequence());
             if (known == null || !known.isOf(command, proposedAtMillis)) {
@@ -69,7 +68,7 @@ final class SharedOutcomes {
             return known.outcome();
         }
 
-        /** A node that began with a snapshot has a state of its own, which should be as good. */
+        /** A node restored from a snapshot has a distinct state object, which should be equal. */
         private boolean isEqual(State one, State other) {
             if (other.sequence() < nextComparison) {
                 return false;

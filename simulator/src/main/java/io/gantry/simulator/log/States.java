@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Compares states in all that they hold. */
+/** Compares states deeply. */
 public final class States {
     private States() {}
 

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the safety of a log rests on: a member votes once in a term, what it tells others is on its disk, and what is
- * applied is on most disks. Whoever breaks one of these is rarely found out by what is in the log later.
+ * Checks Raft's safety rules: a Raft member votes once per term, its votes and acknowledgements are on its disk, and
+ * applied entries are on a majority of disks. A violation rarely shows in the later content of the log, so it is
+ * checked directly.
  *
  * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus Algorithm</a>, figure 2
  */
@@ -23,9 +24,9 @@ final class Vows {
 
     private record Ballot(String voter, long term) {}
 
-    /** A member's disk stays when the member ends. */
-    void join(String member, LogDisk disk) {
-        disks.put(member, disk);
+    /** Registers a Raft member's disk, which outlives its process. */
+    void join(String raftMember, LogDisk disk) {
+        disks.put(raftMember, disk);
     }
 
     void sent(String to, Message message) {
@@ -49,7 +50,7 @@ final class Vows {
                 term);
     }
 
-    /** What everybody has applied stays, whatever becomes of one disk. */
+    /** An acknowledged entry must be durable, unless it is already applied or the disk has a later term. */
     private void vouched(Appended answer) {
         LogDisk disk = disk(answer.from());
         unless(
@@ -60,7 +61,7 @@ final class Vows {
                 disk.lastIndex());
     }
 
-    /** A member applies an entry. */
+    /** A Raft member applies an entry. */
     void applied(LogRecord entry) {
         if (entry.index() <= applied) {
             return;
@@ -75,7 +76,7 @@ final class Vows {
                 disks.size());
     }
 
-    private LogDisk disk(String member) {
-        return Check.present(disks.get(member), member);
+    private LogDisk disk(String raftMember) {
+        return Check.present(disks.get(raftMember), raftMember);
     }
 }

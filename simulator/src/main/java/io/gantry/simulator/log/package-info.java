@@ -1,6 +1,6 @@
 /**
- * The replicated log of a simulation: what real nodes do with its entries, on a plain model of Raft instead of Ratis,
- * with disks that forget what was not forced to them.
+ * The replicated log of a simulation: the real apply logic on a simple model of Raft instead of Ratis, with disks that
+ * lose writes that were not fsynced.
  */
 @NullMarked
 package io.gantry.simulator.log;

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * What lies between machines. Messages take a while, overtake each other, are lost or come twice, as the
- * {@link Weather} has it, and do not pass where the way is cut, in one direction or both.
+ * The simulated network. It delays, reorders, loses and duplicates messages according to its {@link Weather}, and drops
+ * them on links that are cut, in one direction or both.
  */
 public final class Network {
     private final Agenda agenda;
     private final SplittableRandom random;
 
-    /** How many faults cut each way; it works again when all have healed. */
+    /** How many faults cut each link; it works again when all have healed. */
     private final Map<Way, Integer> cuts = new HashMap<>();
 
     private Weather weather = Weather.FAIR;
@@ -21,7 +21,7 @@ public final class Network {
     private record Way(String from, String to) {}
 
     /**
-     * How the network is today.
+     * The network's latency and error rates.
      *
      * @param delayNanos that a message usually takes
      * @param spikes share of messages that take up to a hundred times as long
@@ -32,8 +32,8 @@ public final class Network {
         public static final Weather FAIR = new Weather(300_000, 0.001, 0, 0);
     }
 
-    public Network(Agenda agenda, SplittableRandom random) {
-        this.agenda = agenda;
+    public Network(Agenda eventQueue, SplittableRandom random) {
+        this.agenda = eventQueue;
         this.random = random;
     }
 
@@ -45,7 +45,7 @@ public final class Network {
         weather = next;
     }
 
-    /** From now on nothing gets from one machine to the other; the way back stays as it is. */
+    /** Cuts the link in one direction only. */
     public void cut(String from, String to) {
         cuts.merge(new Way(from, to), 1, Integer::sum);
     }
@@ -67,12 +67,12 @@ public final class Network {
     }
 
     long delayNanos() {
-        long usual = weather.delayNanos();
-        long delay = usual / 2 + random.nextLong(usual + 1);
+        long average = weather.delayNanos();
+        long delay = average / 2 + random.nextLong(average + 1);
         return random.nextDouble() < weather.spikes() ? delay * (1 + random.nextInt(100)) : delay;
     }
 
-    /** Sends a message on its own, of which nobody hears again if it is lost. */
+    /** Sends a datagram, which is not retransmitted if it is lost. */
     public void send(String from, String to, Runnable arrival) {
         if (isLossy()) {
             return;
@@ -89,7 +89,7 @@ public final class Network {
         }
     }
 
-    /** A connection's way from one machine to another. */
+    /** Opens one direction of a connection. */
     public Stream stream(String from, String to) {
         return new Stream(this, agenda, from, to);
     }

@@ -20,9 +20,9 @@ public final class Stream {
     private long latestNanos;
     private boolean closed;
 
-    Stream(Network network, Agenda agenda, String from, String to) {
+    Stream(Network network, Agenda eventQueue, String from, String to) {
         this.network = network;
-        this.agenda = agenda;
+        this.agenda = eventQueue;
         this.from = from;
         this.to = to;
     }

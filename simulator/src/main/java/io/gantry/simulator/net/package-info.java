@@ -1,4 +1,4 @@
-/** A network that delays, reorders, doubles and loses what it carries, and can be cut. */
+/** A network that delays, reorders, duplicates and loses messages, and can be partitioned. */
 @NullMarked
 package io.gantry.simulator.net;
 

@@ -7,11 +7,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an installation begins with, and what is known of the programs of its users.
+ * The initial state of an installation, and the behaviour of its users' containers.
  *
- * @param state of the control plane; without a realm for an installation that is new
+ * @param state of the control plane; without an identity for a new installation
  * @param images what the program in an image does, by the image's name
- * @param hooks where life-cycle hooks are called that have no address of their own
+ * @param hooks the addresses of lifecycle hooks that name none themselves
  * @param reportsUsage whether containers report a fixed use of CPU and memory, or none
  */
 public record Beginning(

@@ -27,10 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A worker's socket to a control-plane node. Whoever of the two dies, the other hears of it, unless the machine itself
- * has lost its power.
- */
+/** A worker's socket to a node. If either process dies, the other is notified, unless the machine lost power. */
 final class Connection implements Socket {
     private static final long HEARTBEAT_NANOS = 30_000_000_000L;
 
@@ -206,7 +203,7 @@ final class Connection implements Socket {
         }
     }
 
-    /** The worker closes the socket, and hears nothing more of it. */
+    /** The worker closes the socket, and receives nothing more from it. */
     @Override
     public void close() {
         if (!closed) {

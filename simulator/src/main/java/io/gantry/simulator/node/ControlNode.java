@@ -35,12 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
-/**
- * A machine with a control-plane node on it, over all lives of the node. Whatever the node does is done by the classes
- * of real nodes.
- */
+/** The machine of a node, across restarts. It runs the classes of real nodes. */
 public final class ControlNode {
-    /** Of installations that are new. */
+    /** The identity of new installations. */
     public static final InstallationIdentity REALM = new InstallationIdentity(
             "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
 
@@ -52,9 +49,9 @@ public final class ControlNode {
     private @Nullable Life life;
 
     /**
-     * From one start of the node to its end.
+     * One run of the node's process, from start to exit.
      *
-     * @param program what can be killed or paused of it
+     * @param program the process, which can be killed or paused
      */
     private record Life(Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, NodeContext context) {}
 
@@ -185,7 +182,7 @@ public final class ControlNode {
         end(Program::kill, false);
     }
 
-    /** The machine loses its power, and with it what was on its way to the disk. */
+    /** The machine loses power, and with it writes that are not yet durable. */
     public void losePower() {
         end(Program::vanish, true);
     }
@@ -220,13 +217,10 @@ public final class ControlNode {
                 body -> current.program().act(() -> world.strands().begin(current.program(), body)));
     }
 
-    /** Takes a request that has arrived here; the answer may never come. */
+    /** Handles a request that has arrived; the answer may never come. */
     void serve(HttpRequest request, Consumer<HttpReply> answer) {
         Life current = running();
-        current.program()
-                .act(() -> world.strands()
-                        .begin(
-                                current.program(),
-                                () -> answer.accept(current.dispatcher().dispatch(request))));
+        Runnable dispatch = () -> answer.accept(current.dispatcher().dispatch(request));
+        current.program().act(() -> world.strands().begin(current.program(), dispatch));
     }
 }

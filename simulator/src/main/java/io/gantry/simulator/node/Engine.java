@@ -33,8 +33,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container engine. Its containers outlive the worker; what they do is in the name of their {@link Image}. Pulling
- * and starting take a while, longer when the engine has much to do.
+ * Simulates a container engine. Its containers outlive the worker, and the name of their {@link Image} determines their
+ * behaviour. Pulls and starts take a random time, which a fault can stretch.
  */
 final class Engine implements ContainerRuntime {
     private static final long MILLI = 1_000_000;
@@ -56,7 +56,7 @@ final class Engine implements ContainerRuntime {
     private int boots;
     private double slowness = 1;
 
-    /** Hears when containers begin and end. */
+    /** Is notified when containers start and stop. */
     interface RunsListener {
         void runs(ContainerKey container, boolean now);
     }
@@ -83,7 +83,7 @@ final class Engine implements ContainerRuntime {
     }
 
     Engine(
-            Agenda agenda,
+            Agenda eventQueue,
             Host host,
             SplittableRandom random,
             Function<@Nullable String, Image> images,
@@ -91,23 +91,23 @@ final class Engine implements ContainerRuntime {
             RunsListener listener) {
         this.reportsUsage = reportsUsage;
         this.images = images;
-        this.agenda = agenda;
+        this.agenda = eventQueue;
         this.host = host;
         this.random = random;
         this.listener = listener;
     }
 
-    /** Where events go from now on; a worker that has begun hears what happens after that. */
+    /** Sets the receiver of future events; earlier ones are not replayed. */
     void tell(Consumer<AgentEvent> worker) {
         events = worker;
     }
 
-    /** How many times longer than usual everything takes. */
+    /** Multiplies the duration of operations by a factor. */
     void slow(double factor) {
         slowness = factor;
     }
 
-    /** The machine has lost its power: nothing runs, and nobody knows how it ended. */
+    /** Ends all containers after a power loss, without an event to the worker. */
     void reboot() {
         boots++;
         waiting.clear();
@@ -117,8 +117,8 @@ final class Engine implements ContainerRuntime {
         }
     }
 
-    private void later(long usualMillis, Runnable task) {
-        long nanos = (long) (usualMillis * MILLI * slowness * (0.5 + random.nextDouble()));
+    private void later(long averageMillis, Runnable task) {
+        long nanos = (long) (averageMillis * MILLI * slowness * (0.5 + random.nextDouble()));
         int now = boots;
         agenda.after(nanos, () -> {
             if (boots == now) {
@@ -185,7 +185,7 @@ final class Engine implements ContainerRuntime {
         return new Container(key, id, spec, images.apply(spec.image()));
     }
 
-    /** Has what runs of a task that began before the simulation did. */
+    /** Restores the running containers of a task that started before the simulation. */
     void inherit(LocalTask task) {
         for (LocalContainer each : task.containers()) {
             RuntimeFacts facts = each.facts();
@@ -217,12 +217,12 @@ final class Engine implements ContainerRuntime {
         inTurn(new Order(order.key(), Stage.START), millis, () -> started(order));
     }
 
-    /** Spends half of its time waiting for its turn. */
-    private void inTurn(Order order, long usualMillis, Runnable work) {
+    /** Spends the first half of the time queued, during which the operation can be cancelled. */
+    private void inTurn(Order order, long averageMillis, Runnable work) {
         waiting.add(order);
-        later(usualMillis / 2, () -> {
+        later(averageMillis / 2, () -> {
             if (waiting.remove(order)) {
-                later(usualMillis / 2, work);
+                later(averageMillis / 2, work);
             }
         });
     }
@@ -270,7 +270,7 @@ final class Engine implements ContainerRuntime {
         return new RuntimeFacts(container.id, container.id, null, bindings, null, now);
     }
 
-    /** What the program in the container does of its own accord. */
+    /** Schedules the container's health changes and its exit. */
     private void live(Container container) {
         int run = container.run;
         Image image = container.image;
@@ -395,7 +395,7 @@ final class Engine implements ContainerRuntime {
         return true;
     }
 
-    /** {@link Lease} is one already. */
+    /** None is needed, as {@link Lease} simulates the guard. */
     @Override
     public @Nullable Guard guard(Path directory) {
         return null;

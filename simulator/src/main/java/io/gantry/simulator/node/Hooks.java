@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Life-cycle hooks of deployments. They say that all is well, but for those with an address such as
- * {@code http://hooks/FAILED}; some have to be asked a few times.
+ * Simulates the lifecycle hooks of deployments. They succeed unless their address is like {@code http://hooks/FAILED},
+ * and sometimes answer IN_PROGRESS first.
  */
 final class Hooks implements Webhooks {
     private static final long LONGEST_NANOS = 2_000_000_000L;
@@ -17,8 +17,8 @@ final class Hooks implements Webhooks {
     private final Agenda agenda;
     private final SplittableRandom random;
 
-    Hooks(Agenda agenda, SplittableRandom random) {
-        this.agenda = agenda;
+    Hooks(Agenda eventQueue, SplittableRandom random) {
+        this.agenda = eventQueue;
         this.random = random;
     }
 

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the program in an image does, as the image's name says: {@code app_exit-1_after-20} ends with code 1 after about
- * 20 s. Without anything said it is good and runs until it is stopped.
+ * The behaviour of an image's program, encoded in the image's name: {@code app_exit-1_after-20} exits with code 1 after
+ * about 20 s. By default it is healthy and runs until it is stopped.
  *
  * <ul>
  *   <li>{@code pull}: seconds until it is pulled for the first time
@@ -28,7 +28,7 @@ public record Image(
 
     private static final long USUAL_START_MILLIS = 150;
 
-    /** What a name says. */
+    /** Parses an image's name. */
     public static Image of(@Nullable String full) {
         var traits = new HashMap<String, String>();
         // Deployments pin their images to a digest.
@@ -51,13 +51,13 @@ public record Image(
                 seconds(traits, "sick", 0));
     }
 
-    /** By which engines know what an image of that name contains. */
+    /** The digest of the image with this name. */
     public static String digest(String name) {
         int at = name.indexOf('@');
         return at < 0 ? "sha256:%064x".formatted(name.hashCode() & 0xffffffffL) : name.substring(at + 1);
     }
 
-    private static long seconds(Map<String, String> traits, String name, long usual) {
-        return 1_000 * Long.parseLong(traits.getOrDefault(name, Long.toString(usual)));
+    private static long seconds(Map<String, String> traits, String name, long defaultSeconds) {
+        return 1_000 * Long.parseLong(traits.getOrDefault(name, Long.toString(defaultSeconds)));
     }
 }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a worker and its guard, a program of its own that ends containers whose lease is over, whatever becomes
- * of the worker. Both go on while the worker is down.
+ * Simulates a worker's lease and its guard, a separate process that kills containers whose lease has expired. Both
+ * continue while the worker is down.
  */
 final class Lease implements Fence {
     private static final long CENTI_NANOS = 10_000_000;
@@ -29,16 +29,16 @@ final class Lease implements Fence {
     private record Covered(long leaseMillis, String runtimeId) {}
 
     /**
-     * A lease that has never been renewed.
+     * Creates a lease that has never been renewed.
      *
      * @param kill ends a container
      */
-    Lease(Agenda agenda, Consumer<String> kill) {
-        this.agenda = agenda;
+    Lease(Agenda eventQueue, Consumer<String> kill) {
+        this.agenda = eventQueue;
         this.kill = kill;
     }
 
-    /** After a start of the machine nothing holds any more. */
+    /** A reboot clears the lease and the covered containers. */
     void reboot() {
         covered.clear();
         renewedCentis = NEVER;
@@ -73,11 +73,11 @@ final class Lease implements Fence {
         watchLater();
     }
 
-    /** In the round in which the first container ends if the lease is not renewed. */
+    /** Schedules the next check for the round in which the first lease would expire. */
     private void watchLater() {
-        long shortest =
+        long minLeaseMillis =
                 covered.values().stream().mapToLong(Covered::leaseMillis).min().orElseThrow();
-        long leftNanos = Math.max(0, shortest - ageMillis()) * 1_000_000;
+        long leftNanos = Math.max(0, minLeaseMillis - ageMillis()) * 1_000_000;
         long rounds = Math.max(1, leftNanos / ROUND_NANOS);
         watch = agenda.after(rounds * ROUND_NANOS, this::watchNow);
     }

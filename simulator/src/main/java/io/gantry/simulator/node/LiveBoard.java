@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes tell each other beside the log. Each sees what the nodes have put up that it can reach, and of the others
- * what it saw last.
+ * Simulates the live store. A write reaches the nodes that the writer can reach at that moment; the others keep their
+ * last values.
  */
 final class LiveBoard {
     private final Network network;
@@ -24,7 +24,7 @@ final class LiveBoard {
         this.network = network;
     }
 
-    /** The board as a node sees it that has just begun. */
+    /** The empty view of a node that has just started. */
     LiveStore join(String node) {
         View view = new View(node);
         views.put(node, view);
@@ -83,7 +83,7 @@ final class LiveBoard {
             return healths.get(worker);
         }
 
-        /** Nothing that is simulated sends any. */
+        /** No simulated code publishes notices. */
         @Override
         public boolean publish(Notice notice) {
             return false;

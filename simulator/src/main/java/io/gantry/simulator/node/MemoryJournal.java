@@ -6,7 +6,7 @@ import io.gantry.worker.journal.Journal;
 import io.gantry.worker.journal.JournalException;
 import java.io.IOException;
 
-/** A worker's journal that outlives its process, as files do. A full disk takes nothing. */
+/** A worker's journal that outlives its process, as files do. Writes fail while the disk is full. */
 final class MemoryJournal implements Journal {
     private Identity identity;
     private AgentState state = AgentState.EMPTY;

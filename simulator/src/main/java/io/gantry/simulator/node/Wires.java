@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** HTTP and sockets from a program to the control-plane nodes that addresses name. */
+/** Carries HTTP requests and sockets from a program to nodes over the simulated network. */
 public final class Wires implements Transport {
     private final World world;
     private final Program program;

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine with a worker on it, over all lives of the worker. Its containers run on while the worker is down. Whatever
- * the worker does is done by the classes of real workers.
+ * The machine of a worker, across restarts. Its containers keep running while the worker is down. It runs the classes
+ * of real workers.
  */
 public final class WorkerMachine {
     private static final List<String> USUAL_CAPABILITIES = List.of(
@@ -45,11 +45,11 @@ public final class WorkerMachine {
     private boolean retired;
     private long silencedUntilMillis = Long.MIN_VALUE;
 
-    /** From one start of the worker to its end. */
+    /** One run of the worker's process, from start to exit. */
     private record Life(Program program, WorkerLogic logic) {}
 
     /**
-     * What a machine is, and which cluster it belongs to.
+     * A machine's cluster, resources and attributes.
      *
      * @param capabilities names of attributes without a value
      * @param reservedPorts that tasks may not have
@@ -69,7 +69,7 @@ public final class WorkerMachine {
             gpus = List.copyOf(gpus);
         }
 
-        /** A machine as most are. */
+        /** A machine with the default capabilities and reserved ports. */
         public Kind(String cluster, Resources total, Map<String, String> attributes) {
             this(cluster, total, attributes, USUAL_CAPABILITIES, Set.of(HostPort.tcp(22)), List.of());
         }
@@ -123,9 +123,9 @@ public final class WorkerMachine {
     }
 
     /**
-     * Makes it a machine whose worker has run before; to be said before it starts.
+     * Restores the state of a worker that has run before; must be called before it starts.
      *
-     * @param arn of the container instance that it is
+     * @param arn of its container instance
      * @param tasks that run there
      */
     public void inherit(String arn, List<LocalTask> tasks) {
@@ -135,7 +135,7 @@ public final class WorkerMachine {
         tasks.forEach(engine::inherit);
     }
 
-    /** Starts the worker, unless it runs or there is no machine any more. */
+    /** Starts the worker, unless it runs or the machine was removed. */
     public void start() {
         if (life != null || retired) {
             return;
@@ -210,12 +210,12 @@ public final class WorkerMachine {
         }
     }
 
-    /** How many times longer than usual its engine takes for everything. */
+    /** Multiplies the duration of its container engine's operations by a factor. */
     public void slow(double factor) {
         engine.slow(factor);
     }
 
-    /** Whether nothing can be written to its disk. */
+    /** Sets whether its disk is full. */
     public void fullDisk(boolean now) {
         journal.full(now);
     }

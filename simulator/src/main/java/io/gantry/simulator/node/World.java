@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An installation and everything around it: machines, the network, time. */
+/** A simulated installation with its machines, network and time. */
 public final class World {
     private final Beginning beginning;
     private final Agenda agenda;
@@ -42,13 +42,13 @@ public final class World {
     private MachineProvider provider = MachineProvider.NONE;
     private Timing scalingTiming = Timing.FAST;
 
-    /** Sees what happens. It must change nothing. */
+    /** Observes the simulation without changing it. */
     public interface Observer extends LogNode.Onlooker {
 
-        /** Something was thrown that nothing should throw. */
+        /** Simulated code has thrown an unexpected exception. */
         void bug(Throwable bug);
 
-        /** A container of a task runs, or does not any more. */
+        /** A container of a task has started or stopped. */
         void container(String worker, ContainerKey container, boolean runs);
 
         /** A control-plane node tells an agent to stop a task, by its id. */
@@ -71,28 +71,28 @@ public final class World {
                 new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
     }
 
-    /** The same for an installation that has something to begin with. */
+    /** Creates a world with the given event queue and initial conditions. */
     public World(
             SplittableRandom random,
             int controlNodes,
             LogNode.Limits limits,
             Observer observer,
-            Agenda agenda,
-            Beginning beginning) {
-        this.agenda = agenda;
-        this.beginning = beginning;
-        this.policy = beginning.state().policy();
-        this.strands = new Strands(agenda);
+            Agenda eventQueue,
+            Beginning initialConditions) {
+        this.agenda = eventQueue;
+        this.beginning = initialConditions;
+        this.policy = initialConditions.state().policy();
+        this.strands = new Strands(eventQueue);
         this.random = random;
         this.observer = observer;
-        this.network = new Network(agenda, random.split());
+        this.network = new Network(eventQueue, random.split());
         this.board = new LiveBoard(network);
-        this.hooks = new Hooks(agenda, random.split());
+        this.hooks = new Hooks(eventQueue, random.split());
         List<String> ids = new ArrayList<>();
         for (int i = 1; i <= controlNodes; i++) {
             ids.add("n" + i);
         }
-        this.group = new Group(agenda, network, ids);
+        this.group = new Group(eventQueue, network, ids);
         ids.forEach(id -> nodes.put(id, new ControlNode(this, id, limits, random.split())));
     }
 
@@ -176,7 +176,7 @@ public final class World {
     }
 
     /**
-     * The same with a name of one's own.
+     * Adds a machine with the given name.
      *
      * @param name that no other machine has
      */
@@ -190,7 +190,7 @@ public final class World {
         return beginning;
     }
 
-    /** Takes a machine away for good. */
+    /** Removes a machine permanently. */
     public void remove(WorkerMachine machine) {
         machine.retire();
         workers.remove(machine.name());
@@ -213,7 +213,7 @@ public final class World {
         return hooks;
     }
 
-    /** Who sees what happens. */
+    /** The observer of this world. */
     public Observer observer() {
         return observer;
     }

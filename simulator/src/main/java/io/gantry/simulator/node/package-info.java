@@ -1,6 +1,6 @@
 /**
- * Machines of a simulated installation. Nodes and workers are the real ones from their sockets inwards; engines, disks,
- * sockets and what else surrounds them are simulated.
+ * Machines of a simulated installation. Nodes and workers run their real code from the sockets inwards; container
+ * engines, disks and sockets are simulated.
  */
 @NullMarked
 package io.gantry.simulator.node;

@@ -1,6 +1,6 @@
 package io.gantry.simulator.rule;
 
-/** Something does not hold that must hold whatever happens. */
+/** Signals that an invariant does not hold. */
 public final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public final class Broken extends RuntimeException {
         super(what);
     }
 
-    /** The same with the name of what does not hold. */
+    /** A copy whose message starts with the invariant's name. */
     public Broken named(String invariant) {
         return new Broken(invariant + ": " + getMessage());
     }

@@ -1,4 +1,4 @@
-/** How a run is told that a rule was broken. */
+/** The exception that reports a violated invariant. */
 @NullMarked
 package io.gantry.simulator.rule;
 

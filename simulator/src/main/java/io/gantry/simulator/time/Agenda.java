@@ -4,11 +4,11 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is going to happen, in the order of its time; things due at the same time in the order in which they were
- * entered. All time in a simulation comes from here. One thread at a time.
+ * The queue of future events, ordered by time and then by insertion. It is the only source of time in a simulation. Not
+ * thread-safe.
  */
 public final class Agenda {
-    /** When simulations usually begin: 1 January 2027, midnight UTC. */
+    /** 1 January 2027, midnight UTC. */
     private static final long USUAL_START_MILLIS = 1_798_761_600_000L;
 
     private final PriorityQueue<Entry> entries = new PriorityQueue<>();
@@ -22,7 +22,7 @@ public final class Agenda {
     }
 
     /**
-     * An agenda that begins at a time of one's own.
+     * Creates a queue that starts at the given time.
      *
      * @param startMillis since the epoch
      */
@@ -30,7 +30,7 @@ public final class Agenda {
         this.startMillis = startMillis;
     }
 
-    /** Something that is going to happen, unless it is cancelled. */
+    /** A scheduled event, which can be cancelled. */
     public static final class Entry implements Comparable<Entry> {
         private final long atNanos;
         private final long number;
@@ -42,7 +42,7 @@ public final class Agenda {
             this.task = task;
         }
 
-        /** Stays in its place as an empty line, which costs less than looking for it. */
+        /** Leaves the entry in the queue without its task, which is cheaper than removing it. */
         public void cancel() {
             task = null;
         }
@@ -59,17 +59,17 @@ public final class Agenda {
         return nowNanos;
     }
 
-    /** What time it is by a clock that is right, in milliseconds since the epoch. */
+    /** The true wall-clock time, in milliseconds since the epoch. */
     public long nowMillis() {
         return startMillis + nowNanos / 1_000_000;
     }
 
-    /** How many things have happened so far. */
+    /** The number of events executed so far. */
     public long happened() {
         return happened;
     }
 
-    /** Enters something for a time; what is past is due at once. */
+    /** Schedules a task; a time in the past means now. */
     public Entry at(long atNanos, Runnable task) {
         Entry entry = new Entry(Math.max(atNanos, nowNanos), entered++, task);
         entries.add(entry);
@@ -81,9 +81,9 @@ public final class Agenda {
     }
 
     /**
-     * Lets the next thing happen.
+     * Executes the next event.
      *
-     * @return false if there is none before {@code endNanos}; then it is that time
+     * @return false if there is none before {@code endNanos}; time then advances to it
      */
     public boolean next(long endNanos) {
         Entry next = entries.peek();

@@ -3,16 +3,16 @@ package io.gantry.simulator.time;
 import io.gantry.common.time.Clock;
 import java.util.SplittableRandom;
 
-/** A machine, as far as time is concerned: its clock may be wrong, and may be set. */
+/** A machine's clock, which can be skewed. */
 public final class Host {
     private final String name;
     private final Agenda agenda;
     private final SplittableRandom random;
     private long skewMillis;
 
-    public Host(String name, Agenda agenda, SplittableRandom random) {
+    public Host(String name, Agenda eventQueue, SplittableRandom random) {
         this.name = name;
-        this.agenda = agenda;
+        this.agenda = eventQueue;
         this.random = random;
     }
 
@@ -37,7 +37,7 @@ public final class Host {
         skewMillis = millis;
     }
 
-    /** What programs on this machine see. */
+    /** The clock that programs on this machine read. */
     public Clock clock() {
         return new Clock() {
             @Override

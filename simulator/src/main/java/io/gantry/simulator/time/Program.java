@@ -9,10 +9,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * A program on a machine, from its start to its end. While it is paused, whatever it should do waits; what it has not
- * done when it dies is never done.
- */
+/** A simulated process. While it is paused its tasks are held; when it dies they are dropped. */
 public final class Program {
     private static final int LONGEST_DELAY_NANOS = 100_000;
 
@@ -25,9 +22,9 @@ public final class Program {
     private boolean silent;
 
     /**
-     * Begins to run.
+     * Starts the process.
      *
-     * @param bugs is told of whatever a task throws, since nothing should
+     * @param bugs receives any exception that a task throws, which is always a bug
      */
     public Program(Host host, Consumer<Throwable> bugs) {
         this.host = host;
@@ -46,12 +43,12 @@ public final class Program {
         return paused;
     }
 
-    /** Has something done when the program dies, by the machine that it ran on. */
+    /** Registers a task that runs when the program dies. */
     public void onEnd(Runnable task) {
         lastWords.add(task);
     }
 
-    /** Takes back {@link #onEnd}. */
+    /** Removes a task registered with {@link #onEnd}. */
     public void forget(Runnable task) {
         lastWords.remove(task);
     }
@@ -61,7 +58,7 @@ public final class Program {
         paused = true;
     }
 
-    /** SIGCONT: everything that should have been done meanwhile is done at once. */
+    /** SIGCONT: runs the held tasks at once. */
     public void resume() {
         paused = false;
         while (!held.isEmpty() && !paused) {
@@ -74,12 +71,12 @@ public final class Program {
         end(false);
     }
 
-    /** The machine has lost its power: nobody is told of anything. */
+    /** The machine has lost power: peers are not notified. */
     public void vanish() {
         end(true);
     }
 
-    /** Whether it ended without a word to others. */
+    /** Whether it died without its peers being notified. */
     public boolean vanished() {
         return silent;
     }
@@ -93,7 +90,7 @@ public final class Program {
         }
     }
 
-    /** Does something now, if the program can. */
+    /** Runs a task now; holds it if the program is paused, and drops it if it is dead. */
     public void act(Runnable task) {
         if (dead) {
             return;
@@ -105,7 +102,7 @@ public final class Program {
         guarded(task);
     }
 
-    /** Runs a task of which nobody should hear if it goes well. */
+    /** Runs a task, and reports an exception as a bug. */
     void guarded(Runnable task) {
         try {
             task.run();
@@ -127,10 +124,10 @@ public final class Program {
 
         @Override
         public void run(Runnable task) {
-            Agenda agenda = host.agenda();
+            Agenda eventQueue = host.agenda();
             long delay = host.random().nextInt(LONGEST_DELAY_NANOS);
-            latestNanos = Math.max(latestNanos, agenda.nowNanos() + delay);
-            agenda.at(latestNanos, () -> act(task));
+            latestNanos = Math.max(latestNanos, eventQueue.nowNanos() + delay);
+            eventQueue.at(latestNanos, () -> act(task));
         }
 
         @Override

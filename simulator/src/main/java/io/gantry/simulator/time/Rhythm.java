@@ -3,8 +3,8 @@ package io.gantry.simulator.time;
 import java.time.Duration;
 
 /**
- * When people work and things go wrong: five minutes every four hours. In the rest of it time only passes, as most of
- * it does in earnest; so what takes an hour to happen happens too.
+ * Defines the periods with load and faults: five minutes every four hours. The idle time in between is cheap to
+ * simulate, and lets long timers expire.
  */
 public final class Rhythm {
     private static final long ROUND_NANOS = Duration.ofHours(4).toNanos();
@@ -13,7 +13,7 @@ public final class Rhythm {
     private Rhythm() {}
 
     /**
-     * Whether it is busy.
+     * Whether a time is in a busy period.
      *
      * @param atNanos since the simulation began
      */
@@ -22,7 +22,7 @@ public final class Rhythm {
     }
 
     /**
-     * The first busy moment from another one on.
+     * The first busy moment at or after a time.
      *
      * @param atNanos since the simulation began
      */

@@ -9,19 +9,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs code that reads top to bottom and waits, in virtual time. Each piece has a thread of its own, but of all threads
- * of a simulation only one runs at any moment: the simulation goes on when the piece waits or ends. So everything
- * happens in the same order each time.
+ * Runs blocking code in virtual time. Each coroutine has its own thread, but only one thread of a simulation runs at
+ * any moment: the simulation continues when the coroutine waits or ends. This keeps the order of execution
+ * deterministic.
  */
 public final class Strands implements Waiting {
     private final Agenda agenda;
     private @Nullable Strand running;
 
-    public Strands(Agenda agenda) {
-        this.agenda = agenda;
+    public Strands(Agenda eventQueue) {
+        this.agenda = eventQueue;
     }
 
-    /** Runs {@code body} until it waits for the first time; the rest follows by itself. */
+    /** Runs {@code body} until it first waits; events resume it later. */
     public void begin(Program program, Runnable body) {
         new Strand(program, body).advance();
     }
@@ -29,18 +29,18 @@ public final class Strands implements Waiting {
     @Override
     public <T> T await(CompletableFuture<T> future, long limit, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Strand strand = running;
-        if (strand != null && !future.isDone() && limit > 0) {
-            int wait = strand.begin();
-            Agenda.Entry timer = agenda.after(unit.toNanos(limit), () -> strand.wake(wait));
-            var _ = future.whenComplete((_, _) -> agenda.after(0, () -> strand.wake(wait)));
-            strand.giveWay();
+        Strand coroutine = running;
+        if (coroutine != null && !future.isDone() && limit > 0) {
+            int wait = coroutine.begin();
+            Agenda.Entry timer = agenda.after(unit.toNanos(limit), () -> coroutine.wake(wait));
+            var _ = future.whenComplete((_, _) -> agenda.after(0, () -> coroutine.wake(wait)));
+            coroutine.giveWay();
             timer.cancel();
         }
         return future.get(0, unit);
     }
 
-    /** One piece of code on its way. */
+    /** One blocking task and its thread. */
     private final class Strand {
         private final Program program;
         private final Thread simulation = Thread.currentThread();
@@ -64,7 +64,7 @@ public final class Strands implements Waiting {
             LockSupport.unpark(simulation);
         }
 
-        /** Begins to wait; returns by what {@link #wake} knows this wait from others. */
+        /** Starts a wait, and returns the number that identifies it to {@link #wake}. */
         int begin() throws InterruptedException {
             if (!program.alive()) {
                 throw new InterruptedException("the program has died");
@@ -86,7 +86,7 @@ public final class Strands implements Waiting {
             }
         }
 
-        /** The program has died: the piece ends where it waits. */
+        /** The program has died: interrupts the coroutine's wait. */
         private void end() {
             if (waiting) {
                 waiting = false;
@@ -94,7 +94,7 @@ public final class Strands implements Waiting {
             }
         }
 
-        /** On the simulation's thread: lets the piece run until it waits or ends. */
+        /** On the simulation's thread: runs the coroutine until it waits or ends. */
         void advance() {
             Strand before = running;
             running = this;
@@ -111,7 +111,7 @@ public final class Strands implements Waiting {
             running = before;
         }
 
-        /** On the piece's own thread: lets the simulation go on until somebody wakes the piece. */
+        /** On the coroutine's thread: yields to the simulation until it is woken. */
         void giveWay() throws InterruptedException {
             mine = false;
             LockSupport.unpark(simulation);

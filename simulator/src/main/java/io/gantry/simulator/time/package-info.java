@@ -1,6 +1,6 @@
 /**
- * Virtual time: an agenda of everything that is going to happen, machines with clocks of their own, programs that run,
- * pause and die, and code that waits.
+ * Virtual time: the event queue, machines with their own clocks, programs that run, pause and die, and coroutines for
+ * blocking code.
  */
 @NullMarked
 package io.gantry.simulator.time;

@@ -35,30 +35,30 @@ class ClusterScalingForecastTest {
 
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
-        Origin origin = Origin.with(new Resources(256, 512), "elsewhere");
+        Origin installation = Origin.with(new Resources(256, 512), "elsewhere");
         String userData = Base64.getEncoder()
                 .encodeToString("echo ECS_CLUSTER=hosts >>/etc/ecs/ecs.config".getBytes(StandardCharsets.UTF_8));
-        origin.send(CreateLaunchTemplateRequest.builder()
+        installation.send(CreateLaunchTemplateRequest.builder()
                 .launchTemplateName("host")
                 .launchTemplateData(data -> data.instanceType("t3.small").userData(userData))
                 .build());
-        origin.send(CreateAutoScalingGroupRequest.builder()
+        installation.send(CreateAutoScalingGroupRequest.builder()
                 .autoScalingGroupName("hosts")
                 .minSize(2)
                 .maxSize(3)
                 .availabilityZones("us-east-1a", "us-east-1b")
                 .launchTemplate(template -> template.launchTemplateName("host"))
                 .build());
-        origin.send(CreateCapacityProviderRequest.builder()
+        installation.send(CreateCapacityProviderRequest.builder()
                 .name("hosts")
                 .autoScalingGroupProvider(group -> group.autoScalingGroupArn("hosts")
                         .managedScaling(scaling -> scaling.status("ENABLED").targetCapacity(100)))
                 .build());
-        origin.send(CreateClusterRequest.builder()
+        installation.send(CreateClusterRequest.builder()
                 .clusterName("hosts")
                 .capacityProviders("hosts")
                 .build());
-        origin.send(RegisterTaskDefinitionRequest.builder()
+        installation.send(RegisterTaskDefinitionRequest.builder()
                 .family("web")
                 .containerDefinitions(ContainerDefinition.builder()
                         .name("web")
@@ -66,8 +66,8 @@ class ClusterScalingForecastTest {
                         .memory(1_500)
                         .build())
                 .build());
-        origin.pass(MINUTE);
-        origin.send(CreateServiceRequest.builder()
+        installation.pass(MINUTE);
+        installation.send(CreateServiceRequest.builder()
                 .cluster("hosts")
                 .serviceName("web")
                 .taskDefinition("web")
@@ -77,7 +77,7 @@ class ClusterScalingForecastTest {
                         .weight(1)
                         .build())
                 .build());
-        hosts = origin.pass(MINUTE).saved(directory);
+        hosts = installation.pass(MINUTE).saved(directory);
     }
 
     private static Incident desiredCount(int count) {

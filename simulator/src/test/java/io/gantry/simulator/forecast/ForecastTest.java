@@ -30,36 +30,35 @@ class ForecastTest {
 
     /** Three machines, each with room for {@code roomFor} tasks of the service web, which has 3. */
     private ClusterState web(int roomFor) throws IOException {
+        var container = ContainerDefinition.builder()
+                .name("web")
+                .image("my_app:1")
+                .cpu(256)
+                .memory(512)
+                .build();
+        var definition = RegisterTaskDefinitionRequest.builder()
+                .family("web")
+                .containerDefinitions(container)
+                .build();
+        var service = CreateServiceRequest.builder()
+                .serviceName("web")
+                .taskDefinition("web")
+                .desiredCount(3)
+                .deploymentConfiguration(it -> it.minimumHealthyPercent(50)
+                        .deploymentCircuitBreaker(
+                                breaker -> breaker.enable(true).rollback(true)))
+                .build();
         return Origin.with(new Resources(256 * roomFor, 512 * roomFor), "a", "b", "c")
-                .call(
-                        RegisterTaskDefinitionRequest.builder()
-                                .family("web")
-                                .containerDefinitions(ContainerDefinition.builder()
-                                        .name("web")
-                                        .image("my_app:1")
-                                        .cpu(256)
-                                        .memory(512)
-                                        .build())
-                                .build(),
-                        RegisterTaskDefinitionResponse.class)
-                .call(
-                        CreateServiceRequest.builder()
-                                .serviceName("web")
-                                .taskDefinition("web")
-                                .desiredCount(3)
-                                .deploymentConfiguration(it -> it.minimumHealthyPercent(50)
-                                        .deploymentCircuitBreaker(
-                                                breaker -> breaker.enable(true).rollback(true)))
-                                .build(),
-                        CreateServiceResponse.class)
+                .call(definition, RegisterTaskDefinitionResponse.class)
+                .call(service, CreateServiceResponse.class)
                 .saved(directory);
     }
 
     private static Report ask(ClusterState state, Set<String> missing, Incident... incidents) {
         var programs = new Programs(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), missing);
-        var question =
+        var forecastRequest =
                 new Question(1, 1, Duration.ofMinutes(30), programs, Question.Assumptions.DEFAULT, List.of(incidents));
-        return new Forecast(state, question, line -> {}).run();
+        return new Forecast(state, forecastRequest, line -> {}).run();
     }
 
     private static Incident loss(String machines) {
@@ -176,9 +175,9 @@ class ForecastTest {
     private static List<String> told(ClusterState state) {
         var lines = new ArrayList<String>();
         var programs = new Programs(MINUTE, MINUTE, MINUTE, Set.of());
-        var question = new Question(
+        var forecastRequest = new Question(
                 7, 3, Duration.ofMinutes(5), programs, Question.Assumptions.DEFAULT, List.of(loss("zone=c")));
-        lines.add(new Forecast(state, question, lines::add).run().toString());
+        lines.add(new Forecast(state, forecastRequest, lines::add).run().toString());
         return lines;
     }
 }

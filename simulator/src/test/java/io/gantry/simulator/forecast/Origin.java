@@ -42,8 +42,8 @@ final class Origin {
 
     /** Starts an installation with one container instance in each of the zones. */
     static Origin with(Resources each, String... zones) {
-        var origin = new Origin();
-        origin.world.nodes().forEach(ControlNode::start);
+        var installation = new Origin();
+        installation.world.nodes().forEach(ControlNode::start);
         for (String zone : zones) {
             Map<String, String> attributes = Map.of(
                     Machines.ZONE,
@@ -54,11 +54,12 @@ final class Origin {
                     "enforced",
                     BalancerNode.RANGE_ATTRIBUTE,
                     "127.77.0.0/24");
-            origin.world
+            installation
+                    .world
                     .add(new WorkerMachine.Kind("default", each, attributes))
                     .start();
         }
-        return origin.pass(Duration.ofSeconds(30));
+        return installation.pass(Duration.ofSeconds(30));
     }
 
     Origin pass(Duration time) {

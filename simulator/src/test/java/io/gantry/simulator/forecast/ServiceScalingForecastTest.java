@@ -39,29 +39,29 @@ class ServiceScalingForecastTest {
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
         var stack = new WebStack();
-        Origin origin = stack.origin;
-        origin.send(RegisterScalableTargetRequest.builder()
+        Origin installation = stack.origin;
+        installation.send(RegisterScalableTargetRequest.builder()
                 .serviceNamespace("ecs")
                 .resourceId(RESOURCE)
                 .scalableDimension(DIMENSION)
                 .minCapacity(2)
                 .maxCapacity(6)
                 .build());
-        origin.send(track("cpu", 50, "ECSServiceAverageCPUUtilization", null));
-        origin.send(track("requests", 600, "ALBRequestCountPerTarget", stack.resourceLabel));
-        tracking = origin.saved(directory);
+        installation.send(track("cpu", 50, "ECSServiceAverageCPUUtilization", null));
+        installation.send(track("requests", 600, "ALBRequestCountPerTarget", stack.resourceLabel));
+        tracking = installation.saved(directory);
 
-        String policy = origin.answer(
-                        policy("step", "StepScaling")
-                                .stepScalingPolicyConfiguration(step -> step.adjustmentType("ExactCapacity")
-                                        .stepAdjustments(StepAdjustment.builder()
-                                                .metricIntervalLowerBound(0.0)
-                                                .scalingAdjustment(5)
-                                                .build()))
-                                .build(),
-                        PutScalingPolicyResponse.class)
-                .policyARN();
-        origin.send(PutMetricAlarmRequest.builder()
+        var toFive = StepAdjustment.builder()
+                .metricIntervalLowerBound(0.0)
+                .scalingAdjustment(5)
+                .build();
+        var stepPolicy = policy("step", "StepScaling")
+                .stepScalingPolicyConfiguration(
+                        step -> step.adjustmentType("ExactCapacity").stepAdjustments(toFive))
+                .build();
+        String policy =
+                installation.answer(stepPolicy, PutScalingPolicyResponse.class).policyARN();
+        installation.send(PutMetricAlarmRequest.builder()
                 .alarmName("unhealthy")
                 .namespace("AWS/ApplicationELB")
                 .metricName("UnHealthyHostCount")
@@ -75,14 +75,15 @@ class ServiceScalingForecastTest {
                 .comparisonOperator("GreaterThanThreshold")
                 .alarmActions(policy)
                 .build());
-        stepped = origin.saved(directory);
+        stepped = installation.saved(directory);
 
-        String at = origin.now()
+        String at = installation
+                .now()
                 .plusSeconds(300)
                 .truncatedTo(ChronoUnit.SECONDS)
                 .toString()
                 .replace("Z", "");
-        origin.send(PutScheduledActionRequest.builder()
+        installation.send(PutScheduledActionRequest.builder()
                 .serviceNamespace("ecs")
                 .resourceId(RESOURCE)
                 .scalableDimension(DIMENSION)
@@ -90,7 +91,7 @@ class ServiceScalingForecastTest {
                 .schedule("at(" + at + ")")
                 .scalableTargetAction(action -> action.minCapacity(5))
                 .build());
-        scheduled = origin.saved(directory);
+        scheduled = installation.saved(directory);
     }
 
     private static Dimension dimension(String name, String value) {

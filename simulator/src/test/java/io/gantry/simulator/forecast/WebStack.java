@@ -37,28 +37,26 @@ final class WebStack {
         List<Subnet> all = origin.answer(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
                 .subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).toList();
-        String balancer = origin.answer(
-                        CreateLoadBalancerRequest.builder()
-                                .name("front")
-                                .subnets(subnets)
-                                .build(),
-                        CreateLoadBalancerResponse.class)
+        var balancerRequest = CreateLoadBalancerRequest.builder()
+                .name("front")
+                .subnets(subnets)
+                .build();
+        String balancer = origin.answer(balancerRequest, CreateLoadBalancerResponse.class)
                 .loadBalancers()
                 .getFirst()
                 .loadBalancerArn();
-        String group = origin.answer(
-                        CreateTargetGroupRequest.builder()
-                                .name("web")
-                                .vpcId(all.getFirst().vpcId())
-                                .targetType("ip")
-                                .protocol("HTTP")
-                                .port(80)
-                                .healthCheckIntervalSeconds(10)
-                                .healthCheckTimeoutSeconds(5)
-                                .unhealthyThresholdCount(3)
-                                .healthyThresholdCount(2)
-                                .build(),
-                        CreateTargetGroupResponse.class)
+        var groupRequest = CreateTargetGroupRequest.builder()
+                .name("web")
+                .vpcId(all.getFirst().vpcId())
+                .targetType("ip")
+                .protocol("HTTP")
+                .port(80)
+                .healthCheckIntervalSeconds(10)
+                .healthCheckTimeoutSeconds(5)
+                .unhealthyThresholdCount(3)
+                .healthyThresholdCount(2)
+                .build();
+        String group = origin.answer(groupRequest, CreateTargetGroupResponse.class)
                 .targetGroups()
                 .getFirst()
                 .targetGroupArn();
@@ -104,7 +102,7 @@ final class WebStack {
         origin.pass(Duration.ofSeconds(90));
     }
 
-    /** The container instance that hosts neither of the balancer's two nodes. */
+    /** The container instance that hosts neither of the two balancer nodes. */
     static Machines withoutBalancerNode(ClusterState state) {
         Placement placement =
                 BalancerNodes.placements(state.state()).findFirst().orElseThrow();
@@ -119,7 +117,8 @@ final class WebStack {
     /** Forecasts with images that are pulled and started at once. */
     static Report forecast(ClusterState state, int minutes, Question.Assumptions assumptions, Incident... incidents) {
         var programs = new Question.Programs(Duration.ZERO, Duration.ZERO, Duration.ZERO, Set.of());
-        var question = new Question(1, 1, Duration.ofMinutes(minutes), programs, assumptions, List.of(incidents));
-        return new Forecast(state, question, _ -> {}).run();
+        var forecastRequest =
+                new Question(1, 1, Duration.ofMinutes(minutes), programs, assumptions, List.of(incidents));
+        return new Forecast(state, forecastRequest, _ -> {}).run();
     }
 }

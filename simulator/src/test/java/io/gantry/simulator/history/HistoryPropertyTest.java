@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The judge against registers that are right, registers that are not, and a judge of brute force. */
+/** Tests the linearizability check against correct registers, faulty registers and a brute-force search. */
 final class HistoryPropertyTest {
     private static final int HISTORIES = 300;
 

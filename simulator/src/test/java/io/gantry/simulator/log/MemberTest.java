@@ -26,7 +26,7 @@ class MemberTest {
     private final List<Long> elections = new ArrayList<>();
     private final Member member = new Member("n1", List.of("n1", "n2", "n3"), new Others(), disk, program, random);
 
-    /** Whom the member talks to: they encourage it once, and are not heard of again. */
+    /** The peers: they grant one pre-vote and then stay silent. */
     private final class Others implements Member.Outlet {
         private boolean heard;
 
@@ -66,7 +66,7 @@ class MemberTest {
         disk.delay(SECOND);
         member.start();
         while (agenda.next(5 * SECOND)) {
-            // Trials go on all the time.
+            // Pre-votes continue throughout.
         }
         assertThat(elections).containsExactly(1L, 1L);
     }

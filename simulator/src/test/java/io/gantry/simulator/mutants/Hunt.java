@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 
-/** Runs one mutant's seeds until an invariant notices it. */
+/** Runs one mutant's seeds until an invariant detects it. */
 final class Hunt {
     private static final Path ROOT = Path.of("..");
     private static final Duration LONGEST = Duration.ofMinutes(3);
@@ -23,23 +23,23 @@ final class Hunt {
     }
 
     /**
-     * What came of it.
+     * The result for one mutant.
      *
-     * @param seed in which it was noticed, or the last one
-     * @param simulated how much time passed in all runs with the mistake
-     * @param failure what an invariant said, beginning with its name; empty if none did
+     * @param seed in which it was detected, or the last one
+     * @param simulated the simulated time of all mutated runs
+     * @param failure the invariant's message, beginning with its name; empty if none failed
      */
     record Catch(Mutant mutant, long seed, Duration simulated, String failure) {
-        /** The invariant that noticed it; empty if none did. */
+        /** The invariant that detected it; empty if none did. */
         String invariant() {
             return failure.split(":", 2)[0];
         }
     }
 
     /**
-     * Runs one seed after the other. What fails without the mistake too proves nothing.
+     * Runs the seeds in order, ignoring those that also fail without the mutation.
      *
-     * @throws IllegalArgumentException if the mistake cannot be made, as the code has changed
+     * @throws IllegalArgumentException if the mutation no longer applies to the code
      */
     Catch run() throws Exception {
         LongFunction<Map.Entry<Duration, String>> right = new Trial(mutant.runs());
@@ -60,9 +60,9 @@ final class Hunt {
     }
 
     /**
-     * The source file with the mistake.
+     * The mutated source file.
      *
-     * @throws IllegalArgumentException if it cannot be made, as the code has changed
+     * @throws IllegalArgumentException if the mutation no longer applies to the code
      */
     String source() throws IOException {
         String text = Files.readString(ROOT.resolve(mutant.file()));
@@ -78,7 +78,7 @@ final class Hunt {
                 .newInstance(mutant.runs());
     }
 
-    /** On a virtual thread, where a simulation is at its quickest; a mistake may let it run on. */
+    /** Runs a seed on a virtual thread, where a simulation is fastest. A mutant may never end, hence the timeout. */
     private static Map.Entry<Duration, String> inTime(LongFunction<Map.Entry<Duration, String>> trial, long seed)
             throws InterruptedException, ExecutionException {
         var run = new FutureTask<>(() -> trial.apply(seed));

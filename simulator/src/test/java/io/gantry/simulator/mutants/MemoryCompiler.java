@@ -75,12 +75,12 @@ final class MemoryCompiler {
     static Map<String, byte[]> compile(String path, String text) {
         JavaCompiler compiler =
                 Objects.requireNonNull(ToolProvider.getSystemJavaCompiler(), "this Java has no compiler");
-        var complaints = new StringWriter();
+        var diagnostics = new StringWriter();
         try (var outputs = new Outputs(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8))) {
             var sources = List.of(new Source(path, text));
-            if (!compiler.getTask(complaints, outputs, null, OPTIONS, null, sources)
+            if (!compiler.getTask(diagnostics, outputs, null, OPTIONS, null, sources)
                     .call()) {
-                throw new IllegalArgumentException("does not compile: " + complaints);
+                throw new IllegalArgumentException("does not compile: " + diagnostics);
             }
             var classes = new HashMap<String, byte[]>();
             outputs.made.forEach((name, output) -> classes.put(name, output.bytes.toByteArray()));

@@ -54,7 +54,7 @@ final class Mutants {
                         .toList());
     }
 
-    /** Those in whose names the pattern is found. */
+    /** The mutants whose names contain the pattern. */
     static List<Mutant> named(String pattern) {
         Pattern words = Pattern.compile(pattern);
         return all().stream()

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Each deliberate mistake is noticed by an invariant. Each build tries three that are noticed soon;
+ * Checks that an invariant detects each mutant. Each build tries three that are detected quickly;
  * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write} all, which takes
  * half an hour, and writes {@code docs/internals/mutants.md}.
  */
 class MutantsTest {
     private static final String QUICK = "memory is not reserved|a deadline stays|starting tasks count";
 
-    /** Asks for all mistakes, and for a page of {@code docs} about them. */
+    /** Selects all mutants, and writes their page in {@code docs}. */
     private static final String WRITE = "write";
 
     private static final String PAGE = """
@@ -70,7 +70,7 @@ class MutantsTest {
         return DynamicTest.dynamicTest(mutant.name(), () -> check(mutant));
     }
 
-    /** So that whoever changes the code finds it out now, not when all are tried again. */
+    /** Fails in the build that changes the mutated code, rather than in the next full run. */
     @Test
     void allCanStillBeMade() {
         assertThat(Mutants.named(""))

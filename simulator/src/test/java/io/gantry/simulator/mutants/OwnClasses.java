@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/** Has all classes of Gantry for itself, some of them changed, and shares the libraries. */
+/** Loads its own copy of all Gantry classes, some of them mutated, and shares the libraries. */
 final class OwnClasses extends ClassLoader {
     private static final String OURS = "io.gantry.";
 
     private final Map<String, byte[]> changed;
 
-    /** With classes that differ from those of this process, by their names. */
+    /** Takes the bytecode of the mutated classes, by name. */
     OwnClasses(Map<String, byte[]> changed) {
         super(OwnClasses.class.getClassLoader());
         this.changed = Map.copyOf(changed);

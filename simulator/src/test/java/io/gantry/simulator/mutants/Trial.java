@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the seeds that it is given. Its classes may be others than those of its caller, so both speak in types of the
- * JDK alone: of each run it tells how much time passed in it and what went wrong, beginning with the name of the
- * invariant, or nothing.
+ * Runs one seed at a time. It may be loaded by another class loader than its caller, so it uses only JDK types: it
+ * returns a run's simulated time and its failure, which begins with the invariant's name and is empty if the run
+ * passed.
  */
 public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     /** Names the runs of {@link ScalingSimulation} instead of a scenario. */
@@ -36,7 +36,7 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     private final Policy policy;
 
     /**
-     * Reads what all runs have in common: a scenario or kinds of faults joined by {@code +}, and pairs such as
+     * Parses the parameters of all runs: a scenario or kinds of faults joined by {@code +}, and pairs such as
      * {@code faults=6} (a minute), {@code nodes=5} or {@code lost=10} (seconds).
      */
     public Trial(String runs) {
@@ -77,14 +77,12 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     private Plan withKinds(Plan plan) {
         return kinds.isEmpty()
                 ? plan
-                : plan.with(plan.faults().stream()
-                        .map(each -> new Fault(
-                                each.number(),
-                                kinds.get(each.number() % kinds.size()),
-                                each.atMillis(),
-                                each.forMillis(),
-                                each.draw()))
-                        .toList());
+                : plan.with(plan.faults().stream().map(this::withKind).toList());
+    }
+
+    private Fault withKind(Fault fault) {
+        FaultKind kind = kinds.get(fault.number() % kinds.size());
+        return new Fault(fault.number(), kind, fault.atMillis(), fault.forMillis(), fault.draw());
     }
 
     private static String words(@Nullable Throwable failure) {

@@ -1,7 +1,7 @@
 /**
- * Proves that what the simulator watches can fail: it makes deliberate mistakes in the code of nodes, workers and the
- * simulated log, one at a time, and runs seeds until an invariant complains. The mistakes are in {@code mutants.txt};
- * {@link io.gantry.simulator.mutants.MutantsTest} is where to begin.
+ * Shows that the simulator's invariants can fail: it mutates the code of nodes, workers and the simulated log, one bug
+ * at a time, and runs seeds until an invariant fails. The mutants are in {@code mutants.txt};
+ * {@link io.gantry.simulator.mutants.MutantsTest} is the entry point.
  */
 @NullMarked
 package io.gantry.simulator.mutants;

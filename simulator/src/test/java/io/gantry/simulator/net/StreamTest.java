@@ -28,7 +28,7 @@ class StreamTest {
     private void pass(long nanos) {
         long end = agenda.nowNanos() + nanos;
         while (agenda.next(end)) {
-            // The agenda says it all.
+            // Each call executes one event.
         }
     }
 

@@ -16,7 +16,7 @@ class AgendaTest {
 
     private void pass(long endNanos) {
         while (agenda.next(endNanos)) {
-            // The agenda says it all.
+            // Each call executes one event.
         }
     }
 

@@ -33,7 +33,7 @@ class StrandsTest {
 
     private void pass(long endNanos) {
         while (agenda.next(endNanos)) {
-            // The agenda says it all.
+            // Each call executes one event.
         }
     }
 
