@@ -1,5 +1,5 @@
 rule_files:
-  - ../../../../monitoring/rules.yml
+  - ../../../../../deploy/monitoring/rules.yml
 tests:
   - interval: 1m
     input_series:

@@ -27,7 +27,8 @@ final class MonitoringIT {
     @Test
     void theShippedFilesPassPromtool(@TempDir Path directory) throws Exception {
         for (String arguments : List.of(
-                "check config monitoring/prometheus.yml", "test rules src/test/resources/monitoring/rules-test.yml")) {
+                "check config ../deploy/monitoring/prometheus.yml",
+                "test rules src/test/resources/monitoring/rules-test.yml")) {
             Path output = directory.resolve("output");
             Process promtool = new ProcessBuilder(Stream.concat(
                                     Stream.of(PrometheusServer.program("promtool")),

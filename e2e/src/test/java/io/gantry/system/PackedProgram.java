@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
 /** What was just built as users get it: with a Java runtime of its own, and class caches. */
 public final class PackedProgram {
     /** What assemble.sh reads from the repository. */
-    private static final List<String> SOURCES =
-            List.of("package", "README.md", "../docs", "../examples/experiments", "../LICENSE", "../NOTICE");
+    private static final List<String> SOURCES = List.of(
+            "../deploy/package",
+            "../deploy/README.md",
+            "../docs",
+            "../examples/experiments",
+            "../LICENSE",
+            "../NOTICE");
 
     private static @Nullable Path assembled;
 
@@ -43,7 +48,7 @@ public final class PackedProgram {
         Path parent = program.getParent();
         Path java = Path.of(System.getProperty("java.home"));
         Path built = Path.of(System.getProperty("gantry.distribution"));
-        Path script = Path.of("package/assemble.sh").toAbsolutePath();
+        Path script = Path.of("../deploy/package/assemble.sh").toAbsolutePath();
         Path complete = parent.resolve(digest(built, java.resolve("release")));
         if (Files.exists(complete)) {
             return program;

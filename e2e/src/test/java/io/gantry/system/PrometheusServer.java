@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Debian's Prometheus with the shipped configuration, pointed at a test's installation. */
 record PrometheusServer(Process process, URI url) implements AutoCloseable {
-    static final Path SHIPPED = Path.of("monitoring").toAbsolutePath();
+    static final Path SHIPPED = Path.of("../deploy/monitoring").toAbsolutePath().normalize();
 
     static String program(String name) {
         return TestTools.environment("prometheus")
