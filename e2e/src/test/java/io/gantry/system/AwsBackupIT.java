@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.backup.model.BackupJobState;
 import software.amazon.awssdk.services.backup.model.RestoreJobStatus;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.TaskManagedEBSVolumeConfiguration;
@@ -53,9 +54,7 @@ final class AwsBackupIT {
         List<String> jobs = Stream.of(
                         "arn:aws:ec2:%s:%s:volume/%s".formatted(REGION, fileSystem.ownerId(), volume),
                         fileSystem.fileSystemArn())
-                .map(arn -> backup.startBackupJob(
-                                r -> r.backupVaultName("vault").resourceArn(arn).iamRoleArn(role))
-                        .backupJobId())
+                .map(this::startBackup)
                 .toList();
         Await.PROCESSES.until(
                 "a snapshot", () -> !ec2.describeSnapshots().snapshots().isEmpty());
@@ -94,17 +93,23 @@ final class AwsBackupIT {
         List.of(volumePoint, filesPoint)
                 .forEach(point -> backup.deleteRecoveryPoint(
                         r -> r.backupVaultName("vault").recoveryPointArn(point)));
-        Await.PROCESSES.until(
-                "an empty vault",
-                () -> backup.describeBackupVault(r -> r.backupVaultName("vault"))
-                                .numberOfRecoveryPoints()
-                        == 0);
+        Await.PROCESSES.until("an empty vault", () -> recoveryPoints() == 0);
         backup.deleteBackupVault(r -> r.backupVaultName("vault"));
     }
 
     private String mountTarget(String fileSystem) {
         return efs.createMountTarget(r -> r.fileSystemId(fileSystem).subnetId(subnet))
                 .mountTargetId();
+    }
+
+    private String startBackup(String resource) {
+        return backup.startBackupJob(
+                        r -> r.backupVaultName("vault").resourceArn(resource).iamRoleArn(role))
+                .backupJobId();
+    }
+
+    private long recoveryPoints() {
+        return backup.describeBackupVault(r -> r.backupVaultName("vault")).numberOfRecoveryPoints();
     }
 
     /** Returns the ARN of the recovery point. */
@@ -135,33 +140,7 @@ final class AwsBackupIT {
 
     /** Runs a script with the file system at /efs and a new volume at /ebs. Only the first volume is kept. */
     private void run(String fileSystem, String snapshot, String script) {
-        int revision = ecs.registerTaskDefinition(r -> r.family("data")
-                        .networkMode("awsvpc")
-                        .requiresCompatibilitiesWithStrings("FARGATE")
-                        .cpu("256")
-                        .memory("512")
-                        .volumes(
-                                Volume.builder()
-                                        .name("efs")
-                                        .efsVolumeConfiguration(e -> e.fileSystemId(fileSystem))
-                                        .build(),
-                                Volume.builder()
-                                        .name("ebs")
-                                        .configuredAtLaunch(true)
-                                        .build())
-                        .containerDefinitions(c -> c.name("app")
-                                .image(SharedInstallation.IMAGE)
-                                .user("0")
-                                .entryPoint("/bin/busybox", "sh", "-c")
-                                .command(script)
-                                .mountPoints(Stream.of("efs", "ebs")
-                                        .map(name -> MountPoint.builder()
-                                                .sourceVolume(name)
-                                                .containerPath("/" + name)
-                                                .build())
-                                        .toList())))
-                .taskDefinition()
-                .revision();
+        int revision = register(fileSystem, script);
         var volume = TaskManagedEBSVolumeConfiguration.builder()
                 .roleArn(role)
                 .sizeInGiB(1)
@@ -179,5 +158,38 @@ final class AwsBackupIT {
             return now.lastStatus().equals("STOPPED") ? now : null;
         });
         assertThat(task.containers().getFirst().exitCode()).as(task.toString()).isZero();
+    }
+
+    /** Returns the revision. */
+    private int register(String fileSystem, String script) {
+        Volume files = Volume.builder()
+                .name("efs")
+                .efsVolumeConfiguration(e -> e.fileSystemId(fileSystem))
+                .build();
+        Volume blocks = Volume.builder().name("ebs").configuredAtLaunch(true).build();
+        ContainerDefinition app = ContainerDefinition.builder()
+                .name("app")
+                .image(SharedInstallation.IMAGE)
+                .user("0")
+                .entryPoint("/bin/busybox", "sh", "-c")
+                .command(script)
+                .mountPoints(mountPoint(files), mountPoint(blocks))
+                .build();
+        return ecs.registerTaskDefinition(r -> r.family("data")
+                        .networkMode("awsvpc")
+                        .requiresCompatibilitiesWithStrings("FARGATE")
+                        .cpu("256")
+                        .memory("512")
+                        .volumes(files, blocks)
+                        .containerDefinitions(app))
+                .taskDefinition()
+                .revision();
+    }
+
+    private static MountPoint mountPoint(Volume volume) {
+        return MountPoint.builder()
+                .sourceVolume(volume.name())
+                .containerPath("/" + volume.name())
+                .build();
     }
 }

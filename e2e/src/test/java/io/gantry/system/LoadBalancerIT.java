@@ -82,21 +82,20 @@ final class LoadBalancerIT extends BalancedSite {
                 Await.PROCESSES.until("the interruption", () -> stopped(before) == 1);
             });
 
-            Await.PROCESSES.until(
-                    "access logs",
-                    () -> logs.filterLogEventsPaginator(r -> r.logGroupName(NAME)).events().stream()
-                                    .filter(
-                                            event -> event.message()
-                                                    .matches(
-                                                            "http .* app/balanced/.* 200 200 .* \"GET http://shop:80/ HTTP/1.1\" .*"))
-                                    .count()
-                            >= 400);
+            Await.PROCESSES.until("access logs", () -> loggedRequests(logs) >= 400);
         } finally {
             gantry("drain", "w1", "--undo");
             gantry("drain", "w2", "--undo");
             ecs.deleteService(r -> r.cluster(NAME).service(NAME).force(true));
             elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
         }
+    }
+
+    private static long loggedRequests(CloudWatchLogsClient logs) {
+        String success = "http .* app/balanced/.* 200 200 .* \"GET http://shop:80/ HTTP/1.1\" .*";
+        return logs.filterLogEventsPaginator(r -> r.logGroupName(NAME)).events().stream()
+                .filter(event -> event.message().matches(success))
+                .count();
     }
 
     private static void deliverAccessLogs(CloudWatchLogsClient logs, LoadBalancer balancer) {
