@@ -279,6 +279,5 @@ def describe():
     print(json.dumps(stable(list(descriptions())), indent=1, sort_keys=True))
 
 
-# Version 5 of the provider has no blue/green deployments.
-commands = {"create": lambda: blue_green(*create()), "create-rolling": create, "deploy": deploy, "describe": describe}
+commands = {"create": lambda: blue_green(*create()), "deploy": deploy, "describe": describe}
 commands[sys.argv[1]]()

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.rds.model.Parameter;
 
 /** The life of each engine, seen through its own client. */
@@ -164,11 +163,10 @@ final class DatabaseEnginesIT {
         Databases.SLOW.value("the deletion", () -> db.sh(status), String::isEmpty);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void terraformCreatesChangesAndDestroys(int provider, @TempDir Path directory) throws Exception {
+    @Test
+    void terraformCreatesChangesAndDestroys(@TempDir Path directory) throws Exception {
         var db = new Databases("eu-south-2", "postgres", "mariadb", "valkey");
-        var terraform = new Terraform("../database-stack", provider, db.region, directory);
+        var terraform = new Terraform("../database-stack", 6, db.region, directory);
         terraform.apply();
         terraform.apply("-var=revision=2");
         assertThat(

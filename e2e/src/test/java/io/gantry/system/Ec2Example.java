@@ -26,11 +26,11 @@ final class Ec2Example {
 
     private Ec2Example() {}
 
-    static void run(int provider, Path directory) throws Exception {
+    static void run(Path directory) throws Exception {
         SharedInstallation installation = SharedInstallation.get();
         installation.run(REGION, directory, "cp", "-R", EXAMPLES + "/modules", ".");
         Path stack = Files.createDirectory(directory.resolve("ec2"));
-        var terraform = new Terraform(EXAMPLES + "/ec2", provider, REGION, stack);
+        var terraform = new Terraform(EXAMPLES + "/ec2", 6, REGION, stack);
         // A t3.nano has room for four of the tasks.
         terraform.apply("-var=instance_type=t3.nano");
         String cluster = terraform.output("cluster");

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Exports the cluster of {@code export.py} from an installation of one node, which it can wipe. */
 @Tag("tools")
@@ -64,14 +62,13 @@ final class ExportIT {
                 .hasContent(before);
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, create-rolling", "6, create"})
-    void thePlanAfterTheImportIsEmpty(int provider, String fixture) throws Exception {
+    @Test
+    void thePlanAfterTheImportIsEmpty() throws Exception {
         start("first");
-        run("python3", SCRIPT, fixture);
+        run("python3", SCRIPT, "create");
         String before = run("python3", SCRIPT, "describe");
         assertThat(export("terraform", "main.tf")).contains("the import of aws_appautoscaling_scheduled_action.");
-        Path tools = TestTools.environment("terraform-" + provider);
+        Path tools = TestTools.environment("terraform-6");
         String tofu = tools.resolve("bin/tofu").toString();
 
         run(tofu, "init", "-plugin-dir=" + tools.resolve("plugins"));

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -43,11 +41,10 @@ final class FunctionStacksIT {
         dynalite.destroy();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void terraformCreatesChangesAndDestroysThem(int provider, @TempDir Path directory) throws Exception {
-        var on = new Functions("ap-northeast-" + (provider - 3), "nodejs:22", "elasticmq");
-        var terraform = new Terraform("../function-stack", provider, on.tools.region, directory);
+    @Test
+    void terraformCreatesChangesAndDestroysThem(@TempDir Path directory) throws Exception {
+        var on = new Functions("ap-northeast-3", "nodejs:22", "elasticmq");
+        var terraform = new Terraform("../function-stack", 6, on.tools.region, directory);
         for (int revision : List.of(1, 2)) {
             Files.write(
                     directory.resolve("code.zip"),

@@ -20,13 +20,6 @@ final class S3IT {
     }
 
     @Test
-    void terraformAppliesPlansCleanAndDestroys(@TempDir Path directory) throws Exception {
-        var stack = new Terraform("s3", 5, REGION, directory);
-        stack.apply();
-        stack.destroy();
-    }
-
-    @Test
     void provider6ReadsAndChangesTheTagsOfABucket(@TempDir Path directory) throws Exception {
         var stack = new Terraform("s3", 6, REGION, directory);
         stack.resolveS3Control();

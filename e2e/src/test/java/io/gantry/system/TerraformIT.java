@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
-/** Each stack applies, has an empty second plan and is destroyed, with both provider versions. */
+/**
+ * Each stack applies, has an empty second plan and is destroyed, with provider 6. Provider 5 runs the three examples
+ * with the most resource types.
+ */
 @TestMethodOrder(MethodOrderer.MethodName.class) // Keeps the strict tests together.
 @Execution(ExecutionMode.CONCURRENT)
 final class TerraformIT {
@@ -36,16 +39,12 @@ final class TerraformIT {
 
     @ParameterizedTest
     @MethodSource("stacks")
-    @Tag("terraform5")
-    void appliesAndDestroysWithProvider5(String stack, @TempDir Path directory) throws Exception {
-        applyAndDestroy(stack, 5, directory);
-    }
-
-    @ParameterizedTest
-    @MethodSource("stacks")
     @Tag("terraform6")
     void appliesAndDestroysWithProvider6(String stack, @TempDir Path directory) throws Exception {
-        applyAndDestroy(stack, 6, directory);
+        var terraform = new Terraform(stack, 6, "eu-central-1", directory);
+        terraform.resolveS3Control();
+        terraform.apply();
+        terraform.destroy();
     }
 
     @Test
@@ -77,17 +76,10 @@ final class TerraformIT {
     }
 
     @Test
-    @Tag("terraform5")
-    @ExtendWith(StrictIam.class)
-    void theEc2ExampleScalesWithProvider5(@TempDir Path directory) throws Exception {
-        Ec2Example.run(5, directory);
-    }
-
-    @Test
     @Tag("terraform6")
     @ExtendWith(StrictIam.class)
     void theEc2ExampleScalesWithProvider6(@TempDir Path directory) throws Exception {
-        Ec2Example.run(6, directory);
+        Ec2Example.run(directory);
     }
 
     @Test
@@ -102,13 +94,6 @@ final class TerraformIT {
     @ExtendWith(StrictIam.class)
     void theScalingExampleScalesWithProvider6(@TempDir Path directory) throws Exception {
         new ScalingExample(6, directory).run();
-    }
-
-    private static void applyAndDestroy(String stack, int provider, Path directory) throws Exception {
-        var terraform = new Terraform(stack, provider, "eu-central-1", directory);
-        terraform.resolveS3Control();
-        terraform.apply();
-        terraform.destroy();
     }
 
     private static void webExample(int provider, Path directory) throws Exception {
