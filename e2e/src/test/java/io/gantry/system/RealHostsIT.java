@@ -20,7 +20,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
-/** The web stack on two real machines with firewalls. The cases share one boot, in order. */
+/**
+ * The web stack and a database on two real machines with firewalls. The cases share one boot, in order: first those
+ * that keep the stack's tasks running, then those that may move them, and last those that remove a worker.
+ */
+@Tag("vm")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RealHostsIT {
@@ -55,7 +59,6 @@ final class RealHostsIT {
 
     @Test
     @Order(1)
-    @Tag("vm")
     void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() {
         web.awaitBothTasks();
         Await.slowly(Await.PROCESSES.limit())
@@ -65,7 +68,6 @@ final class RealHostsIT {
 
     @Test
     @Order(2)
-    @Tag("vm")
     void aTaskGetsItsRolesCredentialsThroughEitherFirewall() {
         String script =
                 "{ printf 'GET %s HTTP/1.0\\r\\n\\r\\n' $AWS_CONTAINER_CREDENTIALS_RELATIVE_URI; sleep 20; } | nc -w 30 169.254.170.2 80 | grep -o '\"RoleArn\":\"[^\"]*'";
@@ -90,7 +92,6 @@ final class RealHostsIT {
 
     @Test
     @Order(3)
-    @Tag("vm")
     void anEncryptedVolumeIsSnapshottedOnOneMachineAndRestoredOnTheOther() {
         VirtualMachine first = installation.machines.getFirst();
         tasks.register("write", "echo confidential-text >/data/file; sync; echo written", VOLUME);
@@ -127,7 +128,6 @@ final class RealHostsIT {
 
     @Test
     @Order(4)
-    @Tag("vm")
     void aFargateTaskHasItsLimitsUnderCgroupV2() {
         tasks.register(
                 "limits",
@@ -151,7 +151,6 @@ final class RealHostsIT {
 
     @Test
     @Order(5)
-    @Tag("vm")
     void theStackOutlivesAFlushAndAReloadOfTheFirewalls() {
         JsonNode before = web.tasks();
         installation.machines.getFirst().run("nft flush ruleset; ufw --force enable");
@@ -162,7 +161,6 @@ final class RealHostsIT {
 
     @Test
     @Order(6)
-    @Tag("vm")
     void noMachineHasAFindingAndPodmanTrustsTheRegistryToo() {
         installation.onBoth(machine -> assertThat(machine.run("gantry doctor"))
                 .containsPattern("ok +kernel, cgroups, engine, registry, tools.*tunnel"));
@@ -176,7 +174,6 @@ final class RealHostsIT {
 
     @Test
     @Order(7)
-    @Tag("vm-changes")
     void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
         web.awaitBothTasks();
         Host.Daemon load = lan.start(
@@ -199,7 +196,6 @@ final class RealHostsIT {
 
     @Test
     @Order(8)
-    @Tag("vm-changes")
     void anAccessPointsUserOwnsWhatRootWritesToAnNfsServer() {
         VirtualMachine machine = installation.machines.getFirst();
         VirtualMachine server = installation.machines.getLast();
@@ -211,6 +207,18 @@ final class RealHostsIT {
         machine.run("""
                 mkdir /mnt/efs; mount -t nfs4 %s:/srv/efs /mnt/efs
                 echo 'efs-dir: /mnt/efs' >>/etc/gantry/worker.yaml; systemctl restart gantry-worker""".formatted(server.address));
+        try {
+            writeThroughAnAccessPoint(machine, instance);
+            assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
+        } finally {
+            // Later cases cut the server's power, and the mount does not outlive a reboot.
+            machine.run(
+                    "sed -i /^efs-dir:/d /etc/gantry/worker.yaml; systemctl restart gantry-worker; umount -l /mnt/efs");
+            Await.slowly(VirtualMachine.LIMIT).until("the worker without EFS", () -> hasRestarted(instance));
+        }
+    }
+
+    private void writeThroughAnAccessPoint(VirtualMachine machine, String instance) {
         String files = installation
                 .aws("efs", "create-file-system")
                 .path("FileSystemId")
@@ -253,7 +261,6 @@ final class RealHostsIT {
 
         assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network)))
                 .isEqualTo("0");
-        assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
     }
 
     /** Asks the node, because commands on the machine take its only processor from the worker. */
@@ -267,7 +274,6 @@ final class RealHostsIT {
 
     @Test
     @Order(9)
-    @Tag("vm-changes")
     void anUpgradeOfThePackageRestartsNoTask() throws IOException {
         JsonNode before = web.tasks();
         VirtualMachine machine = installation.machines.getFirst();
@@ -302,7 +308,6 @@ final class RealHostsIT {
 
     @Test
     @Order(10)
-    @Tag("vm-changes")
     void theStackComesBackAfterARestartOfTheNetworkAndTheEngine() {
         web.awaitBothTasks();
         JsonNode before = web.tasks();
@@ -315,7 +320,6 @@ final class RealHostsIT {
 
     @Test
     @Order(11)
-    @Tag("vm-power")
     void aRepeatedJoinChangesOnlyWhatIsMissing() {
         VirtualMachine first = installation.machines.getFirst();
         first.run("systemctl disable docker.service docker.socket");
@@ -326,8 +330,27 @@ final class RealHostsIT {
 
     @Test
     @Order(12)
-    @Tag("vm-power")
+    void acknowledgedCommitsOutliveAPowerCut() throws Exception {
+        try (var database = new VmDatabase(installation)) {
+            VirtualMachine holder = database.awaitHolder();
+            holder.run("{ echo 'CREATE TABLE t (n int);'; seq -f 'INSERT INTO t VALUES (%g);' 200; } | "
+                    + VmDatabase.PSQL);
+            holder.cutPower();
+            holder.powerOn();
+            holder.awaitBoot();
+            var answer = Await.slowly(VirtualMachine.LIMIT)
+                    .value(
+                            "the recovery",
+                            () -> holder.attempt("echo 'SELECT sum(n) FROM t' | " + VmDatabase.PSQL),
+                            result -> result.code() == 0);
+            assertThat(answer.output().strip()).isEqualTo("20100");
+        }
+    }
+
+    @Test
+    @Order(13)
     void theStackAndAVolumesSyncedDataOutlivePowerCuts() throws IOException {
+        web.spreadTasks();
         tasks.register("kept", "echo x >>/data/starts; sync; echo start $(wc -l </data/starts); sleep 1d", VOLUME);
         installation.aws(
                 "ecs",
@@ -361,8 +384,7 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(13)
-    @Tag("vm-power")
+    @Order(14)
     void aRevokedWorkerIsNoPeerAnyMore() {
         VirtualMachine first = installation.machines.getFirst();
         String peers = "ip netns exec gantry-8703-wg wg show all endpoints";
@@ -377,8 +399,7 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(14)
-    @Tag("vm-power")
+    @Order(15)
     void leaveUndoesTheChangesToTheHost() {
         VirtualMachine first = installation.machines.getFirst();
         assertThat(first.attempt("dpkg --remove gantry").output()).contains("gantry leave");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,19 +33,11 @@ final class VmInstallation implements AutoCloseable {
     String joinCommand;
 
     VmInstallation(Path directory) throws IOException {
-        this(directory, 2);
-    }
-
-    VmInstallation(Path directory, int count) throws IOException {
         lan = new Host(directory, VirtualMachine.GATEWAY);
         lan.limit = VirtualMachine.LIMIT;
         lan.run("ip", "link", "add", BRIDGE, "up", "type", "bridge");
         lan.run("ip", "address", "add", lan.address + "/24", "dev", BRIDGE);
-        var created = new ArrayList<VirtualMachine>();
-        for (int number = 1; number <= count; number++) {
-            created.add(new VirtualMachine(lan, BRIDGE, number));
-        }
-        machines = List.copyOf(created);
+        machines = List.of(new VirtualMachine(lan, BRIDGE, 1), new VirtualMachine(lan, BRIDGE, 2));
     }
 
     void start() throws IOException {
@@ -100,7 +91,8 @@ final class VmInstallation implements AutoCloseable {
     }
 
     Path deb(Path program) {
-        return Path.of(lan.run(Path.of("package/deb.sh").toAbsolutePath().toString(), program.toString(), "packages"));
+        return Path.of(lan.run(
+                Path.of("../deploy/package/deb.sh").toAbsolutePath().toString(), program.toString(), "packages"));
     }
 
     private void pushImage() throws IOException {

@@ -52,6 +52,27 @@ final class VmWebStack {
         });
     }
 
+    /** Gives each machine one task again, after a failure has moved both to the same machine. */
+    void spreadTasks() {
+        awaitBothTasks();
+        if (!hasTaskOnEachMachine()) {
+            installation.aws(
+                    "ecs",
+                    "stop-task",
+                    "--cluster=web",
+                    "--task=" + tasks().at("/taskArns/0").asString());
+            Await.slowly(VirtualMachine.LIMIT).until("a task on each machine", this::hasTaskOnEachMachine);
+        }
+    }
+
+    private boolean hasTaskOnEachMachine() {
+        List<String> current =
+                tasks().path("taskArns").valueStream().map(JsonNode::asString).toList();
+        return installation.machines.stream()
+                .map(machine -> machine.run("docker ps --format '{{.Label \"com.amazonaws.ecs.task-arn\"}}'"))
+                .allMatch(running -> current.stream().anyMatch(running::contains));
+    }
+
     List<VirtualMachine> holders() {
         return installation.machines.stream()
                 .filter(machine -> machine.run("ip -4 address").contains(' ' + balancer + '/'))
