@@ -146,7 +146,7 @@ public final class EcsModule implements ServiceModule {
         return telemetry;
     }
 
-    /** What the operations of ECS work with. */
+    /** The dependencies of ECS's operations. */
     public ApiContext context() {
         return context;
     }

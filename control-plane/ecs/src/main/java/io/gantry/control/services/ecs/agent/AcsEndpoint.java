@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket over which agents are told what to do. */
+/** Serves the ACS WebSocket, over which agents receive their commands. */
 public final class AcsEndpoint implements HttpServer.Upgrade {
     private static final Logger log = LoggerFactory.getLogger(AcsEndpoint.class);
 

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.ServerException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What both kinds of agents' sockets have in common: who may open one, and what refusals look like. */
+/** Authenticates and authorizes the upgrades of agents' ACS and TCS sockets, and writes their error responses. */
 public final class AgentSockets {
     private static final Logger log = LoggerFactory.getLogger(AgentSockets.class);
 
@@ -47,7 +47,7 @@ public final class AgentSockets {
         this.virtualThreads = virtualThreads;
     }
 
-    /** What to do before the upgrade, on a virtual thread; it may block and may refuse. */
+    /** Runs before the upgrade, on a virtual thread; it may block and may reject the request. */
     public interface Preparation<T> {
         T prepare(HttpServerRequest request, Identity agent);
     }
@@ -167,7 +167,7 @@ public final class AgentSockets {
         return request.getParam(name);
     }
 
-    /** Hands each text frame on; trouble with the socket only closes it. */
+    /** Passes each text frame on; a socket error is only logged. */
     public static void listen(ServerWebSocket socket, Consumer<String> frames) {
         socket.textMessageHandler(frames::accept);
         socket.exceptionHandler(failure ->

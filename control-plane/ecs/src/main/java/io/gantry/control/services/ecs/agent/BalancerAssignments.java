@@ -46,8 +46,8 @@ record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<
     }
 
     private void add(State root, Placement placement, WorkerId worker, CertificateKeys keys) {
-        Placement.Node node = placement.nodeOn(worker);
-        if (node == null) {
+        Placement.Node balancerNode = placement.nodeOn(worker);
+        if (balancerNode == null) {
             return;
         }
         State state = root.in(placement.region());
@@ -61,7 +61,7 @@ record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<
         List<String> groups = row.model().balancer().securityGroups();
         vpcs.add(TunnelKeys.addTo(root, state, vpc).withForeign(NetworkUpdates.isForeign(state, root)));
         nodes.add(new BalancerNode(
-                node.id(),
+                balancerNode.id(),
                 placement.address(),
                 groups.isEmpty()
                         ? ALLOW_ALL
@@ -70,6 +70,6 @@ record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<
                                 .flatMap(group -> group.ingress().stream())
                                 .toList(),
                 placement.nodes().stream().map(Placement.Node::id).toList(),
-                node.retired() ? config.withoutListeners() : config));
+                balancerNode.retired() ? config.withoutListeners() : config));
     }
 }

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 final class BalancerRoutes {
     private BalancerRoutes() {}
 
-    /** Whether the nodes that get new connections differ between two root states. */
+    /** Whether the balancer nodes that get new connections differ between two root states. */
     static boolean changed(State before, State after) {
         return BalancerNodes.placements(after)
                 .anyMatch(placement -> !available(before, placement).equals(available(after, placement)));
@@ -36,36 +36,34 @@ final class BalancerRoutes {
             LoadBalancer balancer = row.model().balancer();
             boolean own = balancer.vpcId().equals(vpc.id());
             if (own || balancer.scheme() == LoadBalancerSchemeEnum.INTERNAL) {
+                boolean reachable = own
+                        || vpc.peerings().stream().anyMatch(peer -> peer.vpcId().equals(balancer.vpcId()));
                 routes.add(new VpcNetwork.Balancer(
                         placement.address(),
-                        own
-                                        || vpc.peerings().stream()
-                                                .anyMatch(peer -> peer.vpcId().equals(balancer.vpcId()))
-                                ? available(root, placement)
-                                : List.of(),
+                        reachable ? available(root, placement) : List.of(),
                         own && balancer.securityGroups().isEmpty()));
             }
         }
         return vpc.withBalancers(routes);
     }
 
-    /** The ids of the nodes that serve on a connected worker; if there is none, of all that stay. */
+    /** The ids of the balancer nodes that serve on a connected worker; if there is none, of all that stay. */
     private static List<String> available(State root, Placement placement) {
         State state = root.in(placement.region());
         List<String> serving = placement.nodes().stream()
-                .filter(node -> BalancerNodes.serves(state, node) && isConnected(root, node))
+                .filter(balancerNode -> BalancerNodes.serves(state, balancerNode) && isConnected(root, balancerNode))
                 .map(Node::id)
                 .toList();
         return serving.isEmpty()
                 ? placement.nodes().stream()
-                        .filter(node -> !node.retired())
+                        .filter(balancerNode -> !balancerNode.retired())
                         .map(Node::id)
                         .toList()
                 : serving;
     }
 
-    private static boolean isConnected(State root, Node node) {
-        Worker worker = ClusterState.of(root).workers().get(node.worker());
+    private static boolean isConnected(State root, Node balancerNode) {
+        Worker worker = ClusterState.of(root).workers().get(balancerNode.worker());
         return worker != null && worker.connected();
     }
 }

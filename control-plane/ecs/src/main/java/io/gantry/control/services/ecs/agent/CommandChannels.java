@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The channels over which agents are told what to do, whatever carries them. The connect goes through the log, which
- * numbers the session, before a channel opens.
+ * Opens agents' command channels, independently of the transport. A connect is committed to the log, which numbers the
+ * session, before its channel opens.
  */
 public final class CommandChannels {
     private static final Logger log = LoggerFactory.getLogger(CommandChannels.class);
@@ -30,7 +30,7 @@ public final class CommandChannels {
     private final String node;
 
     /**
-     * Those of one node.
+     * Creates the channels of one node.
      *
      * @param node its id
      */
@@ -45,11 +45,11 @@ public final class CommandChannels {
     public record Connected(AccountRegion namespace, WorkerId worker, long session, String accessKeyId) {}
 
     /**
-     * Numbers a session. Completes exceptionally with {@link UpgradeRefused} if the agent has no business here, or with
-     * the trouble of the log.
+     * Numbers a session. Completes exceptionally with {@link UpgradeRefused} if the agent is rejected, or with the
+     * log's failure.
      *
      * @param instance ARN or id of the agent's container instance
-     * @param signer who asks
+     * @param signer the identity that signed the upgrade
      */
     public CompletableFuture<Connected> connect(String instance, AgentVersion agent, Identity signer) {
         WorkerId worker = AgentSockets.worker(instance);

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * When the credentials of each task were last sent in a session. A new session sends all of them, also to an agent that
- * says that it has them: nobody knows how old those are, and some agents connect anew more often than credentials are
- * refreshed.
+ * Tracks when each task's credentials were last sent in a session. A new session sends all of them, even if the agent
+ * reports that it has them: their age is unknown, and some agents reconnect more often than credentials are refreshed.
  */
 final class CredentialPushes {
     /** An outage may begin just before a refresh; the credentials then still last five hours. */

@@ -31,7 +31,7 @@ final class InventoryCheck {
         this.delivery = delivery;
     }
 
-    /** Confirms the end of those that should really not run; the others are left alone. */
+    /** Confirms the stop of the candidates that should not run; the others keep running. */
     void verifyStops(TaskStopVerificationMessage question) {
         WorkerStates states = owner.states();
         List<TaskIdentifier> stops = question.stopCandidates().stream()
@@ -83,7 +83,7 @@ final class InventoryCheck {
         });
     }
 
-    /** Agents tell what they have once in a session. */
+    /** Closes the session, as an agent reports its inventory only once per session. */
     private void repeatInventory() {
         owner.close("the log did not take the agent's inventory");
     }

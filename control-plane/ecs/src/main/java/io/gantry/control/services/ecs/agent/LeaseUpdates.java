@@ -42,7 +42,7 @@ final class LeaseUpdates {
         started = false;
     }
 
-    /** Sends the leases of the touched tasks, and repeats those that are not confirmed. */
+    /** Sends the leases of the dirty tasks, and repeats those that are not confirmed. */
     void send() {
         if (started && due.isEmpty()) {
             return;

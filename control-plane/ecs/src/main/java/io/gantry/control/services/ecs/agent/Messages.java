@@ -16,7 +16,7 @@ import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 
-/** What the messages of one session look like: their numbers, and names as the agent has them. */
+/** Builds the messages of one session, with their ids, sequence numbers and ARNs. */
 final class Messages {
     private static final int SEQUENCE_BITS = 16;
 

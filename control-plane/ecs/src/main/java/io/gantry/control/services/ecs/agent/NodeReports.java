@@ -77,15 +77,15 @@ final class NodeReports {
         context.timers().after(RETRY, this::store);
     }
 
-    /** Ignores reports about nodes of other workers. */
+    /** Ignores reports about balancer nodes of other workers. */
     private Stream<Command> commands(State root, Placement placement, List<NodeReport> reports) {
-        Placement.Node node = placement.nodeOn(worker);
-        if (node == null) {
+        Placement.Node balancerNode = placement.nodeOn(worker);
+        if (balancerNode == null) {
             return Stream.empty();
         }
-        NodeStatus stored = root.in(placement.region()).get(BalancerNodes.STATUS, node.id());
+        NodeStatus stored = root.in(placement.region()).get(BalancerNodes.STATUS, balancerNode.id());
         return reports.stream()
-                .filter(report -> report.id().equals(node.id()))
+                .filter(report -> report.id().equals(balancerNode.id()))
                 .limit(1)
                 .flatMap(report -> Stream.ofNullable(difference(stored, report)))
                 .map(command -> new Command.Within(placement.region(), command));

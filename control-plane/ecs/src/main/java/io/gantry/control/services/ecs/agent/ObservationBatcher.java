@@ -30,9 +30,9 @@ public final class ObservationBatcher implements Observations {
     private boolean timerSet;
 
     /**
-     * A report, and whom to tell.
+     * A report, and the future that its commit completes.
      *
-     * @param namespace of the task; null for those of the installation's founding
+     * @param namespace of the task; null for the home account and region
      */
     private record Waiting(@Nullable AccountRegion namespace, Observation observation, CompletableFuture<Void> done) {}
 

@@ -10,31 +10,28 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an agent has been told of its tasks in one session, and what it has to hear next: to run those that should run
- * and that it has not reported running, and to stop those that should not. Looks only at tasks that were touched, as a
- * machine may have very many.
+ * Tracks which starts and stops an agent has been sent in one session, and derives the next ones: a start for each
+ * desired task that it has not reported running, and a stop for each task that must stop. Examines only dirty tasks, as
+ * a worker may have very many.
  */
 final class Orders {
     private final Set<TaskId> toldToRun = new HashSet<>();
     private final Set<TaskId> toldToStop = new HashSet<>();
     private final TreeSet<TaskId> touched = new TreeSet<>();
 
-    /** The agent may have to be told something of the task. */
+    /** Marks a task as dirty. */
     void touch(TaskId task) {
         touched.add(task);
     }
 
-    /** Anything may have happened since the last look; these are the tasks that live. */
+    /** Marks all known tasks as dirty, and the given live ones. */
     void touchAll(List<Task> alive) {
         touched.addAll(toldToRun);
         touched.addAll(toldToStop);
         alive.forEach(task -> touched.add(task.id()));
     }
 
-    /**
-     * The tasks that the agent has to be told of now, and will have been told of, in the order in which it should hear
-     * it: stops first, since they make room.
-     */
+    /** Returns the tasks to send now, and records them as sent. Stops come first, since they free resources. */
     List<Task> next(WorkerStates states) {
         var news = new ArrayList<Task>();
         var runs = new ArrayList<Task>();
@@ -56,7 +53,7 @@ final class Orders {
         return news;
     }
 
-    /** Whether the agent was told to run a task that still lives. */
+    /** Whether the agent was sent the start of a task that is still alive. */
     boolean toldToRun(TaskId task) {
         return toldToRun.contains(task);
     }

@@ -7,7 +7,7 @@ public interface Outbound {
 
     void send(AcsMessage message);
 
-    /** Whether the socket still has room; if not, what is to say is worked out again later. */
+    /** Whether the socket's write queue has room; if not, the session reconciles again when it drains. */
     boolean writable();
 
     /** Drops the connection; the agent comes back by itself. */

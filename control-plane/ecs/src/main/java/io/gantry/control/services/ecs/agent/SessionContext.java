@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * What all sessions of a node share, as far as they are of one region and account.
+ * Dependencies that a node's sessions of one account and region share.
  *
  * @param root has the whole installation
  */
@@ -78,7 +78,7 @@ record SessionContext(
                         volumeWork);
     }
 
-    /** For the tasks of a state. Kept, as most of what is told at once is of one kind. */
+    /** The renderer for the tasks of a state. It is cached, as consecutive tasks mostly share a definition. */
     Payloads payloads(ClusterState state) {
         return payloads.computeIfAbsent(Check.present(state.realm(), "realm"), Payloads::new);
     }

@@ -70,7 +70,7 @@ public final class Sessions implements Replica.Listener {
         this.live = live;
     }
 
-    /** Begins to follow the state; call once. */
+    /** Starts listening to the state; call once. */
     public void start() {
         context.replica().addListener(this);
         context.timers().after(LIVE_BEAT, this::beat);
@@ -216,7 +216,7 @@ public final class Sessions implements Replica.Listener {
     }
 
     private static void disconnect(SessionContext own, WorkerId worker, long session, long silentMillis) {
-        // If the log does not take it, the leader's patrol ends the session: its heartbeats stop.
+        // If this is not committed, the leader's SessionMonitor ends the session, as its heartbeats stop.
         var _ = own.commands().submit(new DisconnectWorker(worker, session, silentMillis));
     }
 
@@ -237,12 +237,12 @@ public final class Sessions implements Replica.Listener {
 
     /** Sends a message to a worker if its session is here; completes with whether it is. */
     public CompletableFuture<Boolean> tell(WorkerId worker, AcsMessage message) {
-        var told = new CompletableFuture<Boolean>();
+        var sent = new CompletableFuture<Boolean>();
         context.timers().run(() -> {
             WorkerSession session = sessions.get(worker);
-            told.complete(session != null && session.tell(message));
+            sent.complete(session != null && session.tell(message));
         });
-        return told;
+        return sent;
     }
 
     Timers timers() {

@@ -36,7 +36,7 @@ final class TaskDelivery {
     private final CredentialPushes pushes = new CredentialPushes();
     private final EfsPayloads efs = new EfsPayloads();
 
-    /** Whether all of the agent's tasks have been looked at, or were touched since. */
+    /** Whether each of the agent's tasks has been reconciled or marked dirty. */
     private boolean complete;
 
     TaskDelivery(WorkerSession owner, SessionContext context, Outbound agent, Messages messages) {
@@ -58,7 +58,7 @@ final class TaskDelivery {
         return orders.toldToRun(task);
     }
 
-    /** Sends what has changed for the tasks that were touched. */
+    /** Sends what has changed for the dirty tasks. */
     void deliver(ClusterState state, WorkerStates states) {
         if (pushes.resetIfRotated(
                 Check.present(state.realm(), "realm").rootKey().id())) {
@@ -72,19 +72,19 @@ final class TaskDelivery {
         complete = complete || pushCredentials(states, alive);
     }
 
-    private void order(WorkerStates states, List<Task> news) {
-        for (int from = 0; from < news.size() && !owner.isClosed(); from += TASKS_PER_MESSAGE) {
+    private void order(WorkerStates states, List<Task> changed) {
+        for (int from = 0; from < changed.size() && !owner.isClosed(); from += TASKS_PER_MESSAGE) {
             if (messages.areUsedUp()) {
                 owner.close("the numbers of this session are used up");
             } else {
-                int to = Math.min(news.size(), from + TASKS_PER_MESSAGE);
-                send(states, news.subList(from, to));
+                int to = Math.min(changed.size(), from + TASKS_PER_MESSAGE);
+                send(states, changed.subList(from, to));
             }
         }
     }
 
-    private void send(WorkerStates states, List<Task> news) {
-        List<AcsTask> tasks = news.stream()
+    private void send(WorkerStates states, List<Task> changed) {
+        List<AcsTask> tasks = changed.stream()
                 .filter(task -> admit(states, task))
                 .flatMap(task -> Stream.ofNullable(payload(states, task)))
                 .toList();
@@ -149,13 +149,13 @@ final class TaskDelivery {
         }
     }
 
-    private AcsTask withCredentials(ClusterState state, Task task, AcsTask told) {
+    private AcsTask withCredentials(ClusterState state, Task task, AcsTask payload) {
         TaskRoles roles = roles(state, task);
         if (roles.isNone()) {
-            return told;
+            return payload;
         }
         pushes.sent(task.id(), context.clock().nowMillis());
-        return told.withCredentials(roles.application(), roles.execution());
+        return payload.withCredentials(roles.application(), roles.execution());
     }
 
     private TaskRoles roles(ClusterState state, Task task) {

@@ -62,16 +62,16 @@ final class TunnelKeys {
         if (enabled == null) {
             return vpc;
         }
-        Map<String, WorkerId> nodes = new HashMap<>();
+        Map<String, WorkerId> balancerNodes = new HashMap<>();
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
-                .forEach(node -> nodes.put(node.id(), node.worker()));
+                .forEach(balancerNode -> balancerNodes.put(balancerNode.id(), balancerNode.worker()));
         ClusterState own = ClusterState.of(state);
         ClusterState home = ClusterState.of(root);
         var interfaces = new ArrayList<Interface>();
         var keys = new TreeMap<String, String>();
         for (Interface eni : vpc.interfaces()) {
-            WorkerId id = nodes.containsKey(eni.task()) ? nodes.get(eni.task()) : host(own, eni);
+            WorkerId id = balancerNodes.containsKey(eni.task()) ? balancerNodes.get(eni.task()) : host(own, eni);
             Worker worker = id == null ? null : own.workers().get(id);
             if (id != null && worker == null) {
                 worker = home.workers().get(id);

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
-/** A channel of an agent that is not to be. The type is one that agents know. */
+/** Rejects an agent's WebSocket upgrade, with an error type that agents know. */
 public final class UpgradeRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final String type;
@@ -17,7 +17,7 @@ public final class UpgradeRefused extends RuntimeException {
         return type;
     }
 
-    /** That of HTTP. */
+    /** The HTTP status. */
     public int status() {
         return status;
     }

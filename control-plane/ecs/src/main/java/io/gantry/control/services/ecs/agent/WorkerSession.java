@@ -17,23 +17,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One agent's connection to this node. It keeps what it has told the agent; whenever the state may have changed it
- * sends the difference. A step machine: all calls come from its {@link Timers}.
+ * One agent's connection to this node. It remembers what it has sent, and sends the difference whenever the state may
+ * have changed. Single-threaded: all calls come from its {@link Timers}.
  *
- * <p>Nothing is told twice on one connection, which delivers what it takes or breaks. A new session has told nothing
- * yet, so it says again whatever the agent has not reported back.
+ * <p>No message is sent twice on one connection, which either delivers it or breaks. A new session starts empty, so it
+ * resends whatever the agent has not reported back.
  */
 public final class WorkerSession {
     /** Agents drop a connection after 60 s without a message. */
     static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /** So long without any message an agent that sends no heartbeats of its own counts as gone. */
+    /** The silence after which an agent that sends no heartbeats of its own is disconnected. */
     static final Duration SILENCE = Duration.ofSeconds(50);
 
-    /** How often silence is measured; a measurement that comes late tells of a pause of ours. */
+    /** How often silence is measured; a late measurement indicates a pause of this node. */
     static final Duration WATCH = Duration.ofSeconds(1);
 
-    /** Looks at all tasks of the worker so often, even if nothing said that they changed: some get new credentials. */
+    /** How often all tasks of the worker are reconciled without a change notification, as credentials become due. */
     static final Duration LOOK = Duration.ofMinutes(5);
 
     private final WorkerId worker;
@@ -133,7 +133,7 @@ public final class WorkerSession {
         }
     }
 
-    /** For how long nothing has been heard of the agent, at the least. */
+    /** A lower bound of the time since the agent's last message. */
     long silentMillis() {
         return silentNanos / 1_000_000;
     }
@@ -172,13 +172,13 @@ public final class WorkerSession {
         }
     }
 
-    /** The agent may have to be told something of the task at the next look. */
+    /** Marks a task as dirty for the next reconciliation. */
     void touch(TaskId task) {
         delivery.touch(task);
         leases.touch(task);
     }
 
-    /** The same for all its tasks. */
+    /** Marks all tasks as dirty, and reconciles. */
     void lookAtAll() {
         delivery.touchAll();
         leases.touchAll();
@@ -190,7 +190,7 @@ public final class WorkerSession {
         networks.invalidate();
     }
 
-    /** Says whatever the agent should know and has not been told, of tasks that were touched. */
+    /** Sends the agent the pending changes to its networks, volumes and dirty tasks. */
     void look() {
         if (closed) {
             return;
@@ -243,7 +243,7 @@ public final class WorkerSession {
         }
     }
 
-    /** Passes on what is no business of the session's; false if it has ended. */
+    /** Sends a message that the session does not track; false if the session is closed. */
     boolean tell(AcsMessage message) {
         if (!closed) {
             agent.send(message);
@@ -280,7 +280,7 @@ public final class WorkerSession {
         return TaskId.find(id);
     }
 
-    /** Drops the connection and says so to the cluster. */
+    /** Closes the connection and reports the disconnect to the log. */
     void close(String reason) {
         if (!closed) {
             closed = true;

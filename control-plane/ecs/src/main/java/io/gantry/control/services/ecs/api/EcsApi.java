@@ -66,7 +66,7 @@ public final class EcsApi {
         return service;
     }
 
-    /** What a dispatcher needs. */
+    /** The protocol description for the dispatcher. */
     public Api api() {
         return service.protocol();
     }

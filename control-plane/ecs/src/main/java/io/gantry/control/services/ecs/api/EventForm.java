@@ -28,7 +28,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Events as EventBridge delivers those of ECS.
+ * Renders ECS events in the format that EventBridge delivers.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_cwe_events.html">Amazon ECS events</a>
  */
@@ -41,7 +41,7 @@ public final class EventForm {
     private final String now;
     private final String second;
 
-    /** Of what a command has made happen, whose outcome is {@code state}. */
+    /** Renders the events of the command that produced {@code state}. */
     public EventForm(ClusterState state) {
         this.names = EcsArns.of(state);
         this.tasks = new TaskView(state);
@@ -52,17 +52,17 @@ public final class EventForm {
     }
 
     /**
-     * An event, and what it can be chosen by.
+     * An event's JSON, and the fields that filters match.
      *
-     * @param cluster its full name
-     * @param group that of the task, or {@code service:} and the service's name; empty for machines
+     * @param cluster its ARN
+     * @param group that of the task, or {@code service:} and the service's name; empty for container instances
      * @param task its id; empty if it is about no single task
      * @param lastStatus of the task; empty if it is about none
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by nobody, and too large to copy
     public record Told(String detailType, String cluster, String group, String task, String lastStatus, byte[] json) {}
 
-    /** As EventBridge has it. */
+    /** Renders one event. */
     public Told of(EventId id, Happening happening) {
         return switch (happening) {
             case TaskChanged(var task) -> task(id, task);

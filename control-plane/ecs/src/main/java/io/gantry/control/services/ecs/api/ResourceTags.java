@@ -29,12 +29,12 @@ import software.amazon.awssdk.services.ecs.model.TagResourceResponse;
 import software.amazon.awssdk.services.ecs.model.UntagResourceRequest;
 import software.amazon.awssdk.services.ecs.model.UntagResourceResponse;
 
-/** The operations on tags, which name a resource by its full name. */
+/** The operations on tags, which name a resource by its ARN. */
 final class ResourceTags {
     private final EcsRequest quorum;
 
-    ResourceTags(EcsRequest quorum) {
-        this.quorum = quorum;
+    ResourceTags(EcsRequest log) {
+        this.quorum = log;
     }
 
     TagResourceResponse tag(TagResourceRequest request) {
@@ -108,7 +108,7 @@ final class ResourceTags {
         return ApiErrors.invalid("The specified resource was not found: " + arn);
     }
 
-    /** The resource that a full name means; null if its id is one that nothing here has. */
+    /** The resource that an ARN names; null if no resource can have its id. */
     private static @Nullable Taggable resource(ClusterState state, String given) {
         Arn arn = Arn.parse(given);
         if (arn == null || !arn.service().equals("ecs")) {
@@ -164,7 +164,7 @@ final class ResourceTags {
         return Taggable.of(Taggable.Kind.TASK_DEFINITION, new TaskDefinitionKey(meant.family(), revision));
     }
 
-    /** The cluster in the name of what belongs to one; short names, which have none, won't do. */
+    /** The cluster in a resource's ARN; rejects the short ARN format, which has none. */
     private static String cluster(ClusterState state, Arn arn) {
         int slash = arn.resourceName().indexOf('/');
         if (slash < 0) {

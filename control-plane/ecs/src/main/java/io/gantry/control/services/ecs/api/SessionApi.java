@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.ssm.model.TerminateSessionRequest;
 import software.amazon.awssdk.services.ssm.model.TerminateSessionResponse;
 
 /**
- * ExecuteCommand, and what Amazon's plugin asks of AWS Systems Manager while it carries such a session. The AWS CLI
- * lets it ask where it has asked itself.
+ * Serves ExecuteCommand, and the Systems Manager operations that Amazon's plugin calls during such a session. The AWS
+ * CLI passes its own endpoint on to the plugin.
  */
 public final class SessionApi implements ServiceModule {
     static final Map<String, ActionClass> ACTION_CLASSES =

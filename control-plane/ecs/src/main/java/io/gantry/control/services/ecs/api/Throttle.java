@@ -26,14 +26,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how often operations of ECS are called in each account and region. Each node has all buckets, and takes from
- * them what other nodes tell that they have let through. So the limits are those of the installation, but for what
- * clients get from several nodes within the moment that telling takes; for that they wait longer afterwards.
+ * Limits the rate of ECS operations in each account and region. Each node has all token buckets, and deducts the tokens
+ * that other nodes publish as taken. So the limits apply to the whole installation; a client that exceeds them through
+ * several nodes within the publishing delay waits longer afterwards.
  */
 public final class Throttle implements Gate {
     private static final Duration TELL_AFTER = Duration.ofMillis(100);
 
-    /** Beyond these, buckets that are full again are forgotten. */
+    /** With more buckets than this, the full ones are evicted. */
     private static final int MANY = 1_000;
 
     private final Clock clock;
@@ -63,7 +63,7 @@ public final class Throttle implements Gate {
         this.node = node;
     }
 
-    /** Where a limit holds. */
+    /** The key of a bucket. */
     private record Place(AccountRegion namespace, ActionClass actions) {
         private static final char SEPARATOR = ' ';
 
@@ -81,12 +81,11 @@ public final class Throttle implements Gate {
     }
 
     /**
-     * A gate that limits what it is told to.
+     * Creates the gate; it is always open if no limits are set.
      *
      * @param classes see {@link EcsApi#actionClasses}
-     * @param realms the region and the account whose limits count for somebody; nobody is held up where there are none
-     *     yet
-     * @param timers where the live store may be asked
+     * @param realms the account and region whose limits apply to a caller; without them the caller is not throttled
+     * @param timers may block on the live store
      * @param node this one's id
      */
     public static Gate of(
@@ -105,7 +104,7 @@ public final class Throttle implements Gate {
         return throttle;
     }
 
-    /** The bucket of a class, and what others have not been told of yet. */
+    /** The bucket of a class, and the count of taken tokens that are not published yet. */
     private static final class Meter {
         private final Limit limit;
         private final AtomicReference<Bucket> bucket;

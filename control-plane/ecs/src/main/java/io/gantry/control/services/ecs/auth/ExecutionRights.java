@@ -22,12 +22,12 @@ import software.amazon.awssdk.services.ecs.model.Secret;
 
 /** Chooses the principal as whom a worker prepares a task and ships its logs. */
 public final class ExecutionRights {
-    /** IAM rejects this name, so the role never exists and has at most the launcher's rights. */
+    /** IAM rejects this name, so the role never exists and has at most the launching principal's rights. */
     private static final String IMPLICIT_ROLE = "role/gantry:launcher";
 
     private ExecutionRights() {}
 
-    /** Who ran the task or last updated its service, encoded; null for an account's own key. */
+    /** The encoded principal who ran the task or last updated its service; null for an account's own key. */
     public static @Nullable String launcherOf(State state, Task task) {
         ServiceKey service = task.service();
         ServiceLauncher row =
@@ -54,14 +54,15 @@ public final class ExecutionRights {
 
     /**
      * Whether a task without an execution role gets keys of the implicit one, because the worker's key may have more
-     * rights than its launcher, or none on a KMS key.
+     * rights than its launching principal, or none on a KMS key.
      */
     public static boolean needsImplicitRole(State state, Task task, TaskDefinitionRow row) {
-        return namedRole(task, row) == null
-                && (launcherOf(state, task) != null
-                        || row.definition().containerDefinitions().stream()
-                                .anyMatch(container ->
-                                        secretsOf(container).findAny().isPresent()));
+        return namedRole(task, row) == null && (launcherOf(state, task) != null || hasSecrets(row));
+    }
+
+    private static boolean hasSecrets(TaskDefinitionRow row) {
+        return row.definition().containerDefinitions().stream()
+                .anyMatch(container -> secretsOf(container).findAny().isPresent());
     }
 
     /** The secrets of a container's environment and of its log driver. */

@@ -94,9 +94,10 @@ public final class TaskPrincipals implements PrincipalSource {
         if (launchedBy == null) {
             return principal;
         }
-        Identity launcher = Launchers.decode(launchedBy, taskArn.region());
-        AssumedRole role = launcher.role();
-        Principal limit = (role != null && role.session() == null ? this : iamPrincipals).findPrincipal(root, launcher);
+        Identity launchingPrincipal = Launchers.decode(launchedBy, taskArn.region());
+        AssumedRole role = launchingPrincipal.role();
+        Principal limit =
+                (role != null && role.session() == null ? this : iamPrincipals).findPrincipal(root, launchingPrincipal);
         return limit == null ? null : principal.limitedBy(limit);
     }
 

@@ -42,7 +42,7 @@ public final class VolumeRights {
         authorizer = new Authorizer(root, clock, List.of(PRINCIPALS, new TaskPrincipals()));
     }
 
-    /** What creating a volume from a snapshot needs. */
+    /** The permission to create a volume from a snapshot. */
     public static Permission toRestore(State state, AccountRegion region, String snapshotId) {
         Resource<?> row = EbsState.SNAPSHOTS.find(state, snapshotId);
         return Permission.of("ec2:CreateVolume", "arn:aws:ec2:" + region.region() + "::snapshot/" + snapshotId)

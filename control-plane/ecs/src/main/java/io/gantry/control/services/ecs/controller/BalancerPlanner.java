@@ -36,10 +36,10 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 final class BalancerPlanner {
     private static final int NODES_PER_BALANCER = 2;
 
-    /** How long a node keeps its place while its worker is disconnected. */
+    /** How long a balancer node keeps its place while its worker is disconnected. */
     static final long RECONNECT_MILLIS = 30_000;
 
-    /** How long a replaced node keeps its interface, for the requests under way. */
+    /** How long a replaced balancer node keeps its interface, for the requests under way. */
     static final long RETIRE_MILLIS = 30_000;
 
     private final State root;
@@ -60,7 +60,7 @@ final class BalancerPlanner {
         });
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
-                .forEach(node -> nodeCounts.merge(node.worker(), 1, Integer::sum));
+                .forEach(balancerNode -> nodeCounts.merge(balancerNode.worker(), 1, Integer::sum));
     }
 
     /** The commands for all accounts and regions. */
@@ -112,26 +112,27 @@ final class BalancerPlanner {
             hosts.addAll(newHosts(placement));
         }
         boolean unchanged = hosts.equals(placement.nodes().stream()
-                        .map(node -> host(node, node.retired()))
+                        .map(balancerNode -> host(balancerNode, balancerNode.retired()))
                         .toList())
-                && placement.nodes().stream().allMatch(node -> BalancerNodes.isCurrent(state, balancer, node));
+                && placement.nodes().stream()
+                        .allMatch(balancerNode -> BalancerNodes.isCurrent(state, balancer, balancerNode));
         return unchanged ? null : new BalancerNodes.Place(placement.balancerArn(), hosts);
     }
 
-    /** A node is retired only once enough others serve. */
+    /** A balancer node is retired only once enough others serve. */
     private List<Host> keptHosts(State state, Placement placement) {
         List<Node> serving = placement.nodes().stream()
-                .filter(node -> isWanted(placement, node) && BalancerNodes.serves(state, node))
+                .filter(balancerNode -> isWanted(placement, balancerNode) && BalancerNodes.serves(state, balancerNode))
                 .limit(NODES_PER_BALANCER)
                 .toList();
         var hosts = new ArrayList<Host>();
-        for (Node node : placement.nodes()) {
-            boolean expired = node.retired() && nowMillis >= node.retiredAtMillis() + RETIRE_MILLIS;
-            Worker worker = workerOf(placement, node);
+        for (Node balancerNode : placement.nodes()) {
+            boolean expired = balancerNode.retired() && nowMillis >= balancerNode.retiredAtMillis() + RETIRE_MILLIS;
+            Worker worker = workerOf(placement, balancerNode);
             if (worker != null && !expired) {
                 int enough = HostGuarantees.rejectsBalancers(root.policy(), worker) ? 1 : NODES_PER_BALANCER;
-                boolean replaced = serving.size() >= enough && !serving.contains(node);
-                hosts.add(host(node, node.retired() || replaced));
+                boolean replaced = serving.size() >= enough && !serving.contains(balancerNode);
+                hosts.add(host(balancerNode, balancerNode.retired() || replaced));
             }
         }
         return hosts;
@@ -139,7 +140,7 @@ final class BalancerPlanner {
 
     private List<Host> newHosts(Placement placement) {
         long wanted = placement.nodes().stream()
-                .filter(node -> isWanted(placement, node))
+                .filter(balancerNode -> isWanted(placement, balancerNode))
                 .count();
         if (wanted >= NODES_PER_BALANCER) {
             return List.of();
@@ -155,8 +156,8 @@ final class BalancerPlanner {
         return added;
     }
 
-    private static Host host(Node node, boolean retired) {
-        return new Host(node.worker(), node.tunnel(), retired);
+    private static Host host(Node balancerNode, boolean retired) {
+        return new Host(balancerNode.worker(), balancerNode.tunnel(), retired);
     }
 
     private static boolean hasFreeAddress(State state, LoadBalancer balancer) {
@@ -165,11 +166,11 @@ final class BalancerPlanner {
                 .anyMatch(zone -> TaskInterfaces.hasAddress(state, zone.subnetId(), request, null));
     }
 
-    /** Whether a node counts towards the balancer's two. */
-    private boolean isWanted(Placement placement, Node node) {
-        Worker worker = workerOf(placement, node);
+    /** Whether a balancer node counts towards the balancer's two. */
+    private boolean isWanted(Placement placement, Node balancerNode) {
+        Worker worker = workerOf(placement, balancerNode);
         return worker != null
-                && !node.retired()
+                && !balancerNode.retired()
                 && isEligible(worker)
                 && (worker.connected() || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
     }
@@ -178,10 +179,12 @@ final class BalancerPlanner {
         return worker.status() == Worker.Status.ACTIVE && !HostGuarantees.rejectsBalancers(root.policy(), worker);
     }
 
-    /** Null if the worker can no longer host the node. */
-    private @Nullable Worker workerOf(Placement placement, Node node) {
-        Worker worker = workers.get(node.worker());
-        return worker != null && canHost(placement, worker) && tunnelOf(worker).equals(node.tunnel()) ? worker : null;
+    /** Null if the worker can no longer host the balancer node. */
+    private @Nullable Worker workerOf(Placement placement, Node balancerNode) {
+        Worker worker = workers.get(balancerNode.worker());
+        return worker != null && canHost(placement, worker) && tunnelOf(worker).equals(balancerNode.tunnel())
+                ? worker
+                : null;
     }
 
     private boolean canHost(Placement placement, Worker worker) {
@@ -194,15 +197,15 @@ final class BalancerPlanner {
     }
 
     /**
-     * The results on which the connected nodes agree, and which differ from the state. A node that is in error, such as
-     * one with a listener that cannot bind, counts only for the targets that it has checked.
+     * The results on which the connected balancer nodes agree, and which differ from the state. One that is in error,
+     * such as one with a listener that cannot bind, counts only for the targets that it has checked.
      */
     private List<TargetReport> healthChanges(State state, Placement placement) {
         var voters = new ArrayList<NodeStatus>();
-        for (Node node : placement.nodes()) {
-            Worker worker = workers.get(node.worker());
-            NodeStatus status = state.get(BalancerNodes.STATUS, node.id());
-            if (worker != null && worker.connected() && !node.retired() && status != null) {
+        for (Node balancerNode : placement.nodes()) {
+            Worker worker = workers.get(balancerNode.worker());
+            NodeStatus status = state.get(BalancerNodes.STATUS, balancerNode.id());
+            if (worker != null && worker.connected() && !balancerNode.retired() && status != null) {
                 voters.add(status);
             }
         }

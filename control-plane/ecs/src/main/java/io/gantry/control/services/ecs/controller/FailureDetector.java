@@ -22,10 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up workers that stay away. How long they have been silent is measured here, on the clock of this machine that
- * never jumps and only while this node was awake and leading: neither a clock that is set, nor a pause, nor an outage
- * of the control plane makes anybody lost. So it is never less than what has really passed since the worker could renew
- * its lease for the last time, which fencing relies on.
+ * Declares silent workers lost. Silence is measured on this node's monotonic clock, and only while the node was running
+ * and leading, so neither a clock change, nor a pause, nor an outage of the control plane loses a worker. The measured
+ * silence never exceeds the real time since the worker last renewed its lease, which fencing relies on.
  */
 public final class FailureDetector {
     private static final Logger log = LoggerFactory.getLogger(FailureDetector.class);
@@ -74,13 +73,13 @@ public final class FailureDetector {
         this.budget = budget;
     }
 
-    /** The same for another region or account; who is silent there counts for all. */
+    /** The same for another region or account; all share one loss budget. */
     FailureDetector in(AccountRegion namespace) {
         return new FailureDetector(
                 whole, replica.in(namespace), commands.within(namespace), clock, timers, budget, reconnecting);
     }
 
-    /** A term begins: every worker that is away gets its full time anew. */
+    /** Starts a term: the silence of each disconnected worker counts from zero. */
     void start() {
         stop();
         silences.clear();
@@ -99,7 +98,7 @@ public final class FailureDetector {
     private void round() {
         next = timers.after(ROUND, this::round);
         long now = clock.nanoTime();
-        // A round that comes late tells of a pause of ours, in which nobody could reach us.
+        // A late round indicates a pause of this node, during which no worker could reach it.
         long passed = Math.min(now - roundNanos, 2 * ROUND.toNanos()) / 1_000_000;
         roundNanos = now;
         ClusterState state = ClusterState.of(replica.state());
@@ -142,7 +141,7 @@ public final class FailureDetector {
                 .addKeyValue(
                         "tasks", Losses.tasks(state, worker, silence.millis).count())
                 .log(Losses.isLost(state, worker, silence.millis) ? "worker lost" : "tasks of a silent worker lost");
-        // If the log does not take it, or late, the next round looks again.
+        // If this is not committed, or too late, the next round checks again.
         var _ = commands.submit(new LoseWorker(id, silence.session, silence.millis))
                 .whenComplete((_, _) -> timers.run(() -> inFlight.remove(id)));
     }

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One call of a life-cycle hook: what it is told, and what its answer means.
+ * One call of a life-cycle hook: builds its payload and interprets its response.
  *
  * @param configured the hook as the deployment's configuration has it
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-lifecycle-hooks.html">Life-cycle
@@ -32,7 +32,7 @@ record HookCall(
     private static final int TOO_MANY = 429;
 
     /**
-     * What an answer means.
+     * The interpreted response of a hook.
      *
      * @param againMillis how long until the next call, if it is IN_PROGRESS
      * @param note to be sent along then
@@ -70,7 +70,7 @@ record HookCall(
         weights.put(revision(row.target()), green);
     }
 
-    /** What the hook said last, or else what was configured. */
+    /** The details that the hook returned last, or else the configured ones. */
     private @Nullable JsonNode details() {
         String note = hook.note();
         if (note != null) {
@@ -88,7 +88,7 @@ record HookCall(
         return Arn.ecs(realm.region(), realm.account(), resource).toString();
     }
 
-    /** A hook that is out of order for a moment is called again, until its time is over. */
+    /** The result of a transient failure: the hook is called again until it times out. */
     static Verdict later() {
         return new Verdict(HookStatus.IN_PROGRESS, CALL_BACK_SECONDS * 1_000, null);
     }

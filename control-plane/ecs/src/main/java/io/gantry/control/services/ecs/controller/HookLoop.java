@@ -30,9 +30,8 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 
 /**
- * Calls the hooks of deployments by stages that are due, and proposes what they answer. A new leader calls those once
- * more whose answer has not come into the log: hooks are called at least once, and know a repetition by its execution
- * id.
+ * Calls the due life-cycle hooks of staged deployments, and proposes their results. A new leader repeats the calls
+ * whose results are not in the log: hooks are called at least once, and detect a repetition by its execution id.
  */
 public final class HookLoop {
     private static final Logger log = LoggerFactory.getLogger(HookLoop.class);
@@ -135,13 +134,15 @@ public final class HookLoop {
             return;
         }
         ServiceKey service = row.key().service();
-        ServiceLauncher launcher = replica.state().get(ServiceLauncher.TABLE).get(service);
+        ServiceLauncher launchingPrincipal =
+                replica.state().get(ServiceLauncher.TABLE).get(service);
         var work = new Delegation(
                 "ecs.amazonaws.com",
                 meant.roleArn(),
                 EcsArns.of(ClusterState.of(replica.state())).service(service),
                 FunctionArns.ofHook(realm.home(), meant.hookTargetArn()));
-        String denial = authorizer.denialOf(realm.home(), launcher == null ? null : launcher.launchedBy(), work);
+        String denial = authorizer.denialOf(
+                realm.home(), launchingPrincipal == null ? null : launchingPrincipal.launchedBy(), work);
         if (denial != null) {
             log.atWarn()
                     .addKeyValue("deployment", row.key())
@@ -181,7 +182,7 @@ public final class HookLoop {
                 .whenComplete((_, failure) -> timers.run(() -> reported(row, hook, failure != null)));
     }
 
-    /** Where the log did not take the answer, the hook is asked for another one. */
+    /** If the result was not committed, the hook is called again. */
     private void reported(ServiceDeployment row, Staging.Hook hook, boolean lost) {
         calling.remove(hook.id());
         ServiceKey service = row.key().service();

@@ -7,8 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where hooks are called: at their own address, or, if they name a function, at the one that the installation was told
- * for it.
+ * Resolves the URL of a hook: its own or, if it names a function, the one configured for that function.
  *
  * @param functions addresses by the names of functions
  */
@@ -18,7 +17,7 @@ public record HookTargets(Map<String, URI> functions) {
         functions = Map.copyOf(functions);
     }
 
-    /** The address of a hook; null if nobody has told any. */
+    /** The address of a hook; null if none is configured. */
     public @Nullable URI address(@Nullable String target) {
         if (target == null) {
             return null;

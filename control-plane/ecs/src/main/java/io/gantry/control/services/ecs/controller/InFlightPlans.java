@@ -13,12 +13,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Steps that have been proposed and not been applied here yet, one for each service at most. Plans that are made
- * meanwhile take their room for gone: else all of them would choose the same places, and all but one would have to be
- * made again.
+ * Tracks the plans that are proposed but not yet applied on this node, at most one for each service. New plans treat
+ * the resources of in-flight plans as reserved; otherwise all would choose the same container instances, and all but
+ * one would be rejected.
  */
 final class InFlightPlans {
-    /** So many starts are enough to keep the log busy, and few enough to be looked through. */
+    /** Enough starts to keep the log busy, and few enough to scan. */
     private static final int MOST_STARTS = 4_000;
 
     private final Map<ServiceKey, Command> plans = new HashMap<>();
@@ -55,7 +55,7 @@ final class InFlightPlans {
         return command instanceof CommitPlan plan ? plan.starts().size() : 0;
     }
 
-    /** A state as planners should see it, in which machines have the tasks that they will get. */
+    /** The state for planners, in which container instances have the resources of in-flight plans reserved. */
     ClusterState ahead(ClusterState state) {
         if (starts == 0) {
             return state;
@@ -69,7 +69,7 @@ final class InFlightPlans {
         return state.planning(workers.done());
     }
 
-    /** Whether the plan has not been judged in that state, and will not be refused as stale. */
+    /** Whether the plan is not applied in that state yet, and will not be rejected as stale. */
     private static boolean isToCome(ClusterState state, CommitPlan plan) {
         Service service = state.services().get(plan.service());
         return service != null && service.version() == plan.basedOn();

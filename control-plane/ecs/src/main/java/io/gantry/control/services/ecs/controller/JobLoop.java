@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes places for tasks that wait, when such tasks come, when it is their turn, or when machines change that may
- * have room for them. A cluster has at most one proposal on its way.
+ * Proposes placements for waiting jobs when they arrive, when their turn comes, or when a container instance changes
+ * that may have room for them. A cluster has at most one proposal in flight.
  */
 public final class JobLoop {
     private static final Logger log = LoggerFactory.getLogger(JobLoop.class);
@@ -51,7 +51,7 @@ public final class JobLoop {
     private final Set<String> inFlight = new HashSet<>();
     private volatile boolean running;
 
-    /** Why to look at a cluster. */
+    /** The dirty jobs and workers of a cluster. */
     private record Hints(Set<TaskId> jobs, Set<WorkerId> workers) {
         Hints() {
             this(new HashSet<>(), new HashSet<>());
@@ -70,7 +70,7 @@ public final class JobLoop {
         return new JobLoop(replica.in(namespace), commands.within(namespace), timers, random);
     }
 
-    /** A term begins: nothing is known, so everything that waits has to be looked at. */
+    /** Starts a term, in which all waiting jobs are reconciled first. */
     void start() {
         running = true;
         inFlight.clear();

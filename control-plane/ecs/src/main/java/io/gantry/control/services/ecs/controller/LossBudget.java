@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many workers may be declared lost. When many are silent at once it is more likely that we cannot hear them than
- * that they are gone, so then only a few go at a time.
+ * Limits how many workers may be declared lost. When many are silent at once, a network fault is more likely than their
+ * failure, so only a few are declared lost at a time.
  */
 final class LossBudget {
     private static final Logger log = LoggerFactory.getLogger(LossBudget.class);
@@ -27,7 +27,7 @@ final class LossBudget {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /** So long a worker that was declared lost still counts as one of the silent ones. */
+    /** How long a worker that was declared lost still counts as silent. */
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
 
     private final Clock clock;
@@ -42,7 +42,7 @@ final class LossBudget {
         this.clock = clock;
     }
 
-    /** Looks how many are silent, before any is declared lost. */
+    /** Counts the silent workers and sets the allowance; call before declaring any lost. */
     void look(ClusterState state) {
         long now = clock.nanoTime();
         declared.values().removeIf(at -> now - at > REMEMBERED.toNanos());

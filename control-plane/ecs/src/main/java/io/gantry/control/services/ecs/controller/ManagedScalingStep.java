@@ -24,7 +24,10 @@ import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 
 /** Reconciles the Auto Scaling groups of one account and region with their capacity providers. */
 public final class ManagedScalingStep implements RegionLoop.Step {
-    /** The machines of a group whose template has become invalid, so that its failed launch says why. */
+    /**
+     * The instance size assumed for a group with an invalid template, so that a launch is tried and fails with the
+     * reason.
+     */
     private static final Resources UNLIMITED = new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** By group. A new leader starts without it, which only delays a scale-in. */
@@ -49,21 +52,15 @@ public final class ManagedScalingStep implements RegionLoop.Step {
         var since = new HashMap<String, Long>();
         for (Resource<StoredGroup> row :
                 AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
-            GroupWorkers members = GroupWorkers.of(scope.state(), row.model());
-            commands.addAll(members.commands());
-            CapacityProvider provider = members.provider();
-            if (provider == null
-                    || row.model().deleting()
-                    || provider.spec()
-                                    .autoScalingGroupProvider()
-                                    .managedScaling()
-                                    .status()
-                            != ManagedScalingStatus.ENABLED) {
+            GroupWorkers workers = GroupWorkers.of(scope.state(), row.model());
+            commands.addAll(workers.commands());
+            CapacityProvider provider = workers.provider();
+            if (provider == null || row.model().deleting() || !hasManagedScaling(provider)) {
                 continue;
             }
             MachineSpec next = nextSpec(scope.state(), row.model());
             GroupScaler.Decision decision = new GroupScaler(
-                            members,
+                            workers,
                             provider.name(),
                             provider.spec().autoScalingGroupProvider(),
                             next == null ? UNLIMITED : next.size(),
@@ -80,6 +77,10 @@ public final class ManagedScalingStep implements RegionLoop.Step {
         surplusSince = since;
         return CompletableFuture.allOf(
                 commands.stream().map(scope.commands()::submit).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static boolean hasManagedScaling(CapacityProvider provider) {
+        return provider.spec().autoScalingGroupProvider().managedScaling().status() == ManagedScalingStatus.ENABLED;
     }
 
     private static @Nullable MachineSpec nextSpec(State state, StoredGroup group) {

@@ -37,22 +37,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the next step of every service that somebody touched. Notices only say where to look, so a burst of them
- * costs one look; a service has at most one plan on its way.
+ * Reconciles each dirty service and proposes its next step. Notifications only mark services as dirty, so a burst of
+ * them costs one reconciliation; a service has at most one plan in flight.
  */
 public final class ServiceLoop {
     private static final Logger log = LoggerFactory.getLogger(ServiceLoop.class);
 
-    /** How often services that lack tasks look for room that has become free. */
+    /** How often services with unplaced tasks are reconciled again, as resources may have become free. */
     static final Duration RETRY = Duration.ofSeconds(1);
 
     /**
-     * How long a service is left alone after a step, for each of its tasks; several times what the look has taken.
-     * Large ones are touched all the time while their tasks start.
+     * A service's cooldown after a step, per task; several times what reconciling it takes. Large services are dirty
+     * all the time while their tasks start.
      */
     private static final Duration REST = Duration.ofNanos(10_000);
 
-    /** The same after a look that has found nothing to do. */
+    /** The same after a reconciliation that found nothing to do. */
     private static final Duration LONG_REST = REST.multipliedBy(10);
 
     private static final long UNSEEN = -1;
@@ -70,13 +70,13 @@ public final class ServiceLoop {
     /** Services that lack something, with the last command that was applied when that was seen. */
     private final Map<ServiceKey, Long> lacking = new HashMap<>();
 
-    /** Services that were looked at a moment ago. */
+    /** Services in their cooldown. */
     private final Set<ServiceKey> resting = new HashSet<>();
 
     private volatile boolean running;
     private boolean retrying;
 
-    /** Whether a plan has found too little room beside those on their way. */
+    /** Whether a plan found too few resources beside those reserved by in-flight plans. */
     private boolean crowded;
 
     public ServiceLoop(Replica replica, CommandLog commands, Timers timers, IdSource ids, RandomGenerator random) {
@@ -104,12 +104,11 @@ public final class ServiceLoop {
         return new ServiceLoop(replica.in(namespace), commands.within(namespace), timers, ids, random, reconnecting);
     }
 
-    /** A term begins: nothing is known, so every service has to be looked at. */
+    /** Starts a term, in which all services are reconciled first. */
     void start() {
         running = true;
-        // A plan of an earlier term may still land. Two plans on their way do no harm: the
-        // service's
-        // version lets one of them in.
+        // A plan of an earlier term may still commit. Two plans in flight do no harm: the service's version admits
+        // only one of them.
         underWay.clear();
         lacking.clear();
         touchedAll();
@@ -149,7 +148,7 @@ public final class ServiceLoop {
         inOrder().forEach(key -> timers.run(() -> lookIfDirty(key)));
     }
 
-    /** What is scarce goes to the most important ones: they are planned first. */
+    /** The dirty services by descending priority, so that the highest get scarce resources. */
     private List<ServiceKey> inOrder() {
         ClusterState state = ClusterState.of(replica.state());
         var priorities = new HashMap<ServiceKey, Integer>();
@@ -184,7 +183,7 @@ public final class ServiceLoop {
         lookIfDirty(key);
     }
 
-    /** Whoever has to wait is looked at when a plan has landed. */
+    /** Services that wait because of this are reconciled when a plan completes. */
     private boolean isBusy() {
         return underWay.isFull() || (crowded && !underWay.isEmpty());
     }
@@ -254,7 +253,7 @@ public final class ServiceLoop {
         }
     }
 
-    /** Services that lack something look again from time to time, as room may become free. */
+    /** Services with unplaced tasks are retried periodically, as resources may become free. */
     private void remember(ServiceKey key, boolean lacks, long sequence) {
         if (lacks) {
             lacking.put(key, sequence);
@@ -271,7 +270,7 @@ public final class ServiceLoop {
         }
     }
 
-    /** Where no command was applied meanwhile, another look would see the same. */
+    /** Skips services for which no command was applied meanwhile, as the result would be the same. */
     private void retry() {
         retrying = false;
         if (!running || lacking.isEmpty()) {

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends sessions whose node is gone and cannot say so itself. Missing heartbeats are no evidence of death, so the time
- * counts from when this leader began to look, and only while it was awake; a session that is ended by mistake costs its
- * agent a reconnect. Looking at heartbeats may block, so it has {@link Timers} of its own.
+ * Ends the sessions of a node that has failed and cannot report them. Missing heartbeats do not prove a failure, so
+ * silence counts from the start of this leader's term, and only while the leader was running; ending a session by
+ * mistake costs its agent a reconnect. Reading heartbeats may block, so it has its own {@link Timers}.
  */
 public final class SessionPatrol {
-    /** Never less: nodes tell of their sessions every five seconds. */
+    /** The minimum timeout; nodes publish their sessions' heartbeats every five seconds. */
     static final Duration SILENCE = Duration.ofSeconds(15);
 
     private static final Duration ROUND = Duration.ofSeconds(5);
@@ -56,7 +56,7 @@ public final class SessionPatrol {
         return new SessionPatrol(replica.in(namespace), commands.within(namespace), live, clock, timers);
     }
 
-    /** A term begins: every session gets its full time anew. May be called from any thread. */
+    /** Starts a term: the silence of each session counts from zero. May be called from any thread. */
     void start() {
         timers.run(() -> {
             end();

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 public interface Webhooks {
 
     /**
-     * What came back.
+     * A hook's response.
      *
      * @param status of HTTP
      */
     record Answer(int status, String body) {}
 
     /**
-     * Posts a call to a hook. Never throws; completes exceptionally if nobody answered.
+     * Posts a call to a hook. Never throws; completes exceptionally if there is no response.
      *
      * @param payload JSON
      */

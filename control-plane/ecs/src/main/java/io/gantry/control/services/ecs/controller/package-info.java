@@ -1,7 +1,7 @@
 /**
- * What the leader proposes by itself: the next steps of services, the passing of deadlines, the end of sessions whose
- * node is gone. {@link io.gantry.control.kernel.leader.ControllerRunner} is a step machine that runs on every node and
- * acts on the one that leads.
+ * Runs the leader's control loops for ECS: they reconcile services, jobs, hooks and balancers, and detect dead sessions
+ * and lost workers. {@link io.gantry.control.kernel.leader.ControllerRunner} runs on every node and starts them on the
+ * leader.
  */
 @NullMarked
 package io.gantry.control.services.ecs.controller;

@@ -11,13 +11,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The agent's end of a data channel, from the first greeting to the last word. It outlives its connection: what a
- * client has not acknowledged when it leaves, it is sent when it comes back.
+ * The agent's end of a data channel, from the handshake to the closing message. It outlives its connection: messages
+ * that a client has not acknowledged are resent when it reconnects.
  *
  * <p>Belongs to one thread, which calls {@link #tick} every {@link #TICK_MILLIS}.
  */
 public final class DataChannel {
-    /** How often to look for messages that got lost. */
+    /** How often to check for lost messages. */
     public static final long TICK_MILLIS = 100;
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -29,7 +29,7 @@ public final class DataChannel {
     /** Of output in one message, as Amazon's agent sends it. */
     private static final int PART_BYTES = 1024;
 
-    /** Messages that came before their turn are kept up to here; the client repeats others. */
+    /** The limit of buffered out-of-order messages; the client resends others. */
     private static final int MOST_EARLY = 1_000;
 
     private final String session;
@@ -46,7 +46,7 @@ public final class DataChannel {
     private long nextOut;
     private long nextIn;
 
-    /** What is on both sides of the channel. */
+    /** Callbacks to the client's socket and to the command. */
     public interface Ends {
 
         /** Sends a binary message to the client. */
@@ -148,7 +148,7 @@ public final class DataChannel {
     }
 
     /**
-     * Tells a client that a session is over, also one that there never was.
+     * Encodes the message that closes a session, including one that never existed.
      *
      * @param reason to show, or empty
      */
@@ -178,7 +178,7 @@ public final class DataChannel {
         outbox.add(nextOut++, message.encode());
     }
 
-    /** Looks for what got lost. */
+    /** Processes buffered input, times out the handshake and resends lost messages. */
     public void tick() {
         takeEarly();
         boolean greeting = greeted && !ready && ending == null;
@@ -224,7 +224,7 @@ public final class DataChannel {
             }
             nextIn++;
         }
-        // Also what was taken before: the client would repeat it until it hears so.
+        // Duplicates too: the client resends a message until it is acknowledged.
         acknowledge(message);
         takeEarly();
     }
@@ -249,7 +249,7 @@ public final class DataChannel {
                 .encode());
     }
 
-    /** Does what the next message says; false if it has to come again. */
+    /** Processes the next message; false if the client has to resend it. */
     private boolean taken(AgentMessage message) {
         switch (message.payloadType()) {
             case Payload.DATA -> {

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.exec;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What is agreed on before a session begins. */
+/** Encodes the handshake messages that precede a session. */
 final class Handshake {
     /** Of Amazon's agent: the first one whose clients may ask for everything that they know. */
     private static final String AGENT_VERSION = "3.1.1511.0";

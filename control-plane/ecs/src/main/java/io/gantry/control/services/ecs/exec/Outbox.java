@@ -21,7 +21,7 @@ final class Outbox {
     private record Sent(byte[] message, long atNanos, int times) {}
 
     /**
-     * Nothing to send, and nobody to send it to.
+     * Creates an empty, disconnected outbox.
      *
      * @param line takes messages while a client is connected
      */
@@ -74,8 +74,8 @@ final class Outbox {
             return;
         }
         Sent sent = oldest.getValue();
-        long patience = FIRST_PATIENCE_NANOS << Math.clamp(sent.times() - 1, 0, LONGEST_PATIENCE_SHIFT);
-        if (clock.nanoTime() - sent.atNanos() >= patience) {
+        long timeout = FIRST_PATIENCE_NANOS << Math.clamp(sent.times() - 1, 0, LONGEST_PATIENCE_SHIFT);
+        if (clock.nanoTime() - sent.atNanos() >= timeout) {
             messages.put(oldest.getKey(), send(sent));
         }
     }

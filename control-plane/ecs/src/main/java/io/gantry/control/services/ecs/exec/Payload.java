@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.exec;
 
-/** What the payload of a streamed message is. */
+/** The payload types of streamed messages. */
 final class Payload {
     /** Output of the command, or what was typed. */
     static final int DATA = 1;

@@ -46,19 +46,16 @@ public final class CountMetrics implements RegionLoop.Step {
                     }
                     state.servicesOf(name)
                             .filter(Service::active)
-                            .forEach(service -> recordService(
-                                    recorder(
-                                            scope,
-                                            "ClusterName",
-                                            name,
-                                            "ServiceName",
-                                            service.key().name()),
-                                    service,
-                                    all));
+                            .forEach(service -> recordService(serviceRecorder(scope, name, service), service, all));
                 }
             });
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    private MetricRecorder serviceRecorder(RegionLoop.Scope scope, String cluster, Service service) {
+        return recorder(
+                scope, "ClusterName", cluster, "ServiceName", service.key().name());
     }
 
     private MetricRecorder recorder(RegionLoop.Scope scope, String... dimensions) {

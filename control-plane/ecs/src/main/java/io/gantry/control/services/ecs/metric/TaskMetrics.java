@@ -48,7 +48,7 @@ public final class TaskMetrics {
         }
     }
 
-    /** What a task last used, in CPU units and MiB; 0 if that is unknown. */
+    /** A task's latest usage, in CPU units and MiB; 0 if that is unknown. */
     public record TaskUsage(
             AccountRegion region,
             String cluster,
@@ -138,7 +138,7 @@ public final class TaskMetrics {
                 .toList();
     }
 
-    /** What 100 % is for a task: its reservation, or without one its container instance. */
+    /** The size that is 100 % for a task: its reservation, or without one its container instance. */
     public static Resources measuredAgainst(Task task, Worker worker) {
         Resources reserved = task.footprint().resources();
         return new Resources(

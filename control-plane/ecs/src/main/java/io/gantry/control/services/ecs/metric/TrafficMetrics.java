@@ -41,20 +41,20 @@ public final class TrafficMetrics {
     }
 
     /**
-     * Ignores counts about the nodes and tasks of other workers.
+     * Ignores counts about the balancer nodes and tasks of other workers.
      *
      * @param states those in which the worker has tasks
      */
     public void record(State root, WorkerId worker, List<ClusterState> states, List<TrafficCounts> all, long atMillis) {
-        var nodes = new HashMap<String, Placement>();
+        var balancerNodes = new HashMap<String, Placement>();
         BalancerNodes.placements(root).forEach(placement -> {
-            Placement.Node node = placement.nodeOn(worker);
-            if (node != null) {
-                nodes.put(node.id(), placement);
+            Placement.Node balancerNode = placement.nodeOn(worker);
+            if (balancerNode != null) {
+                balancerNodes.put(balancerNode.id(), placement);
             }
         });
         for (TrafficCounts counts : all) {
-            Placement placement = nodes.get(counts.source());
+            Placement placement = balancerNodes.get(counts.source());
             if (placement != null) {
                 if (new BalancerMetrics(metrics, root, placement, atMillis).record(counts)) {
                     totals.add(
@@ -77,8 +77,10 @@ public final class TrafficMetrics {
     /** Only callers have a proxy, so their counts also give the metrics of the called service. */
     private void recordCalls(ClusterState state, Task task, TrafficCounts counts, long atMillis) {
         ServiceKey caller = task.service();
-        ServiceConnectMember member = caller == null ? null : state.state().get(ServiceConnectMember.TABLE, caller);
-        ServiceConnectMember.Revision revision = member == null ? null : member.revision(task.deployment());
+        ServiceConnectMember connectMember =
+                caller == null ? null : state.state().get(ServiceConnectMember.TABLE, caller);
+        ServiceConnectMember.Revision revision =
+                connectMember == null ? null : connectMember.revision(task.deployment());
         if (caller == null || revision == null) {
             return;
         }
@@ -124,16 +126,18 @@ public final class TrafficMetrics {
         Servers known = servers.get(region);
         if (known == null || known.table() != table) {
             var index = new HashMap<Endpoint, ServiceConnectMember>();
-            table.forEach((_, member) -> member.revisions()
-                    .forEach(revision -> revision.ports()
-                            .forEach(port -> index.put(
-                                    new Endpoint(
-                                            revision.namespaceId(),
-                                            port.settings().discoveryName()),
-                                    member))));
+            table.forEach((_, connectMember) -> addEndpoints(index, connectMember));
             known = new Servers(table, index);
             servers.put(region, known);
         }
         return known.byEndpoint();
+    }
+
+    private static void addEndpoints(Map<Endpoint, ServiceConnectMember> index, ServiceConnectMember connectMember) {
+        for (ServiceConnectMember.Revision revision : connectMember.revisions()) {
+            for (var port : revision.ports()) {
+                index.put(new Endpoint(revision.namespaceId(), port.settings().discoveryName()), connectMember);
+            }
+        }
     }
 }

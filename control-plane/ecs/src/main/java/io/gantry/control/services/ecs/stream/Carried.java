@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.stream;
 
-/** What is open between an operator and a container. */
+/** An open stream between an operator and a container. */
 interface Carried {
 
-    /** Ends it from here, and says why. */
+    /** Ends the stream, and sends the reason to the client. */
     void end(String why);
 }

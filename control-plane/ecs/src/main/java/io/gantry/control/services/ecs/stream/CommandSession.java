@@ -17,17 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A command that was asked for by ExecuteCommand: Amazon's plugin on one side, a worker on the other. The worker is
- * called when the first client is there. A client that is lost has some time to come back; the command goes on
- * meanwhile. All fields belong to one event loop.
+ * Relays one ExecuteCommand session between Amazon's plugin and a worker. The worker is called when the first client
+ * connects. A disconnected client has some time to reconnect, while the command keeps running. All fields belong to one
+ * event loop.
  */
 final class CommandSession implements Carried, DataChannel.Ends {
     private static final Logger log = LoggerFactory.getLogger(CommandSession.class);
 
-    /** Of output that a client has not acknowledged, until the worker has to wait. */
+    /** The unacknowledged output at which the worker's socket is paused. */
     private static final int WINDOW_BYTES = 512 << 10;
 
-    /** Of input that the worker has not taken, until clients have to repeat theirs. */
+    /** The unwritten input above which clients have to resend theirs. */
     private static final int MOST_INPUT_BYTES = 1 << 20;
 
     private static final long LAST_WORD_NANOS = 2_000_000_000;
@@ -79,14 +79,14 @@ final class CommandSession implements Carried, DataChannel.Ends {
             Function<DataChannel.Ends, DataChannel> channel,
             Callable<Peer> call,
             @Nullable Transcript transcript,
-            Patience patience,
+            Patience timeouts,
             Clock clock,
             Runnable gone) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         this.streams = streams;
         this.call = call;
-        this.patience = patience;
+        this.patience = timeouts;
         this.clock = clock;
         this.gone = gone;
         this.transcript = transcript;
@@ -146,7 +146,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         }
     }
 
-    /** Speaks to the client as soon as there is something to say. */
+    /** Starts the client's handshake once the call of the worker has succeeded or failed. */
     private void greet() {
         if (client != null && answered) {
             channel.connected();
@@ -167,7 +167,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         dialled.run(() -> {
             var socket = dialled.socket();
             if (socket.isClosed()) {
-                // It would not tell those who begin to listen now.
+                // A closed socket does not call handlers that are set afterwards.
                 run(() -> finish(WORKER_LOST));
                 return;
             }
@@ -187,19 +187,19 @@ final class CommandSession implements Carried, DataChannel.Ends {
         }
     }
 
-    /** Lets the worker speak or wait, by how much the client has still to acknowledge. */
+    /** Pauses or resumes the worker's socket, by the amount of unacknowledged or unrecorded output. */
     private void flow() {
-        Peer speaker = worker;
-        if (speaker == null || !prepared) {
+        Peer source = worker;
+        if (source == null || !prepared) {
             return;
         }
         long waiting = Math.max(channel.unacknowledgedBytes(), unrecordedBytes);
         if (paused && waiting <= WINDOW_BYTES / 2) {
             paused = false;
-            speaker.run(() -> speaker.socket().resume());
+            source.run(() -> source.socket().resume());
         } else if (!paused && waiting >= WINDOW_BYTES) {
             paused = true;
-            speaker.run(() -> speaker.socket().pause());
+            source.run(() -> source.socket().pause());
         }
     }
 
@@ -240,7 +240,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         }
     }
 
-    /** The client hears why after all that was there for it before. */
+    /** Ends the session; the client gets the reason after all pending output. */
     private void finish(String why) {
         if (clearAt != 0) {
             return;
@@ -274,7 +274,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
                 finish("The session has ended, as nothing was said for a long time.");
             }
         } else if (channel.over() || now > clearAt) {
-            // Amazon's plugin leaves when it has read the last word, others wait to be left.
+            // Amazon's plugin disconnects after the closing message; other clients wait for the server to.
             clearAt = Math.min(clearAt, now + LAST_WORD_NANOS);
             if (now >= clearAt) {
                 dispose();

@@ -29,8 +29,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where Amazon's plugin for the AWS CLI finds the sessions of ExecuteCommand. A session is held by the node that began
- * it, whose name is the end of the session's id; other nodes pass on to it.
+ * Serves the data channels through which Amazon's plugin for the AWS CLI reaches ExecuteCommand sessions. A session is
+ * held by the node that began it, whose name ends the session's id; other nodes relay to that node.
  */
 public final class DataChannels implements CommandSessions {
     private static final String PATH = "/v1/data-channel";
@@ -78,18 +78,18 @@ public final class DataChannels implements CommandSessions {
             Function<String, @Nullable String> addresses,
             NodeTls tls,
             SessionRecorder recorder,
-            Patience patience) {
+            Patience timeouts) {
         this.recorder = recorder;
         this.vertx = vertx;
         this.streams = streams;
         this.node = node;
         this.clock = clock;
-        this.patience = patience;
+        this.patience = timeouts;
         this.tokens = new SessionTokens(replica, clock, random, TOKEN_LIFETIME);
         this.neighbours = new Neighbours(vertx, addresses, tls);
     }
 
-    /** What to serve, by path. Tokens stand for signatures here. */
+    /** The upgrade handlers by path. Tokens replace signatures here. */
     public Map<String, HttpServer.Upgrade> upgrades() {
         return Map.of(PATH, this::fromClient);
     }
@@ -105,7 +105,7 @@ public final class DataChannels implements CommandSessions {
         byte[] number = new byte[Long.BYTES];
         random.nextBytes(number);
         String id = "ecs-execute-command-0" + HexFormat.of().formatHex(number) + '-' + node;
-        var ask = new StreamAsk(
+        var streamRequest = new StreamAsk(
                 Kind.EXEC,
                 order.cluster(),
                 order.task().toString(),
@@ -124,7 +124,7 @@ public final class DataChannels implements CommandSessions {
                         vertx,
                         streams,
                         ends -> new DataChannel(id, order.command(), clock, ends),
-                        () -> streams.call(ask, order.client()),
+                        () -> streams.call(streamRequest, order.client()),
                         order.logging() == null ? null : recorder.open(id, order.command(), order.logging()),
                         patience,
                         clock,
@@ -146,13 +146,13 @@ public final class DataChannels implements CommandSessions {
             own.end("");
         } else if (holder != null && !holder.equals(node)) {
             String token = tokens.make(Purpose.END, session);
-            String word = JsonMapper.shared()
+            String message = JsonMapper.shared()
                     .createObjectNode()
                     .put("TokenValue", token)
                     .toString();
             neighbours
                     .open(holder, resume(session).path())
-                    .onSuccess(socket -> socket.writeTextMessage(word).onComplete(_ -> socket.close()))
+                    .onSuccess(socket -> socket.writeTextMessage(message).onComplete(_ -> socket.close()))
                     .onFailure(gone -> {});
         }
     }
@@ -189,23 +189,23 @@ public final class DataChannels implements CommandSessions {
         Peer.upgrade(vertx, request, opened, left -> {});
     }
 
-    /** The first thing that a client says is its token. */
+    /** Waits for the client's first message, which is its token. */
     private void listen(String session, Peer client) {
         long late = vertx.setTimer(
                 FIRST_WORD_MILLIS, _ -> close(session, client, "The client has not said what it wants."));
         client.socket().exceptionHandler(failure -> {});
         client.socket().closeHandler(closed -> vertx.cancelTimer(late));
-        client.socket().textMessageHandler(word -> {
+        client.socket().textMessageHandler(message -> {
             if (vertx.cancelTimer(late)) {
-                admit(session, client, token(word));
+                admit(session, client, token(message));
             }
         });
         client.socket().resume();
     }
 
-    private static String token(String word) {
+    private static String token(String message) {
         try {
-            return JsonMapper.shared().readTree(word).path("TokenValue").asString("");
+            return JsonMapper.shared().readTree(message).path("TokenValue").asString("");
         } catch (JacksonException malformed) {
             return "";
         }

@@ -4,8 +4,8 @@ import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.model.WorkerId;
 
 /**
- * Tells a worker something over whichever node holds its connection. Nothing comes back: who expects an answer waits
- * for it for a limited time.
+ * Sends a message to a worker through the node that holds its connection. There is no acknowledgement, so a caller that
+ * expects a reaction needs a timeout.
  */
 @FunctionalInterface
 public interface Messenger {

@@ -9,7 +9,7 @@ import io.vertx.core.http.WebSocketClientOptions;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sockets of other nodes' APIs. */
+/** Opens WebSockets to the APIs of other nodes. */
 final class Neighbours {
     private static final int MOST = 1_000;
     private static final int CONNECT_LIMIT_MILLIS = 3_000;
@@ -19,7 +19,7 @@ final class Neighbours {
     private final Function<String, @Nullable String> addresses;
 
     /**
-     * Connects to nothing yet.
+     * Opens no connection yet.
      *
      * @param addresses by the names of nodes, {@code host:port}
      */

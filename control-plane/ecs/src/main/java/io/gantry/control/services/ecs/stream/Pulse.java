@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.stream;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Whether the worker of a stream is still there: one that answers none of three pings is lost. */
+/** Pings the worker of a stream, and reports it lost when it answers none of three pings. */
 final class Pulse {
     static final String SILENT = "The worker does not answer any more.";
 
@@ -21,9 +21,9 @@ final class Pulse {
     }
 
     /**
-     * Pings; to be called once a beat.
+     * Sends a ping; call once per interval.
      *
-     * @param waiting whether the worker is kept waiting, when nothing can be heard of it; asked on its event loop, as
+     * @param waiting whether the worker's socket is paused, so that no pong can arrive; evaluated on its event loop, as
      *     {@code lost} is called there
      */
     void beat(BooleanSupplier waiting, Runnable lost) {

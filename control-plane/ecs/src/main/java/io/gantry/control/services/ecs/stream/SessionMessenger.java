@@ -24,7 +24,7 @@ public final class SessionMessenger implements Messenger {
         AcsMessage message = AcsCodec.decode(notice.frame());
         WorkerId worker = WorkerId.find(notice.worker());
         if (message != null && worker != null) {
-            // Every node hears of it, and all but one have nobody to tell.
+            // Every node gets the notice, but only one has the worker's session.
             var _ = sessions.tell(worker, message);
         }
     }

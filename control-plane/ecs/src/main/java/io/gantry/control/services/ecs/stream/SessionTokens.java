@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets whoever holds a token open a session's data channel, or end the session. Any node can make and check them; that
- * each is used once, the node sees to that has the session.
+ * Issues and verifies the tokens that open a session's data channel or end the session. Any node can do both; the node
+ * that holds the session ensures that each is used once.
  */
 final class SessionTokens {
     private static final int CODE_BYTES = 32;
@@ -32,7 +32,7 @@ final class SessionTokens {
         this.lifetime = lifetime;
     }
 
-    /** What a token is good for. */
+    /** The action that a token allows. */
     enum Purpose {
         OPEN,
         END
@@ -49,7 +49,7 @@ final class SessionTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
     }
 
-    /** What the token allows to do with the session now; null if nothing. */
+    /** The action that the token allows on the session now; null if it is invalid or expired. */
     @Nullable Purpose check(String token, String session) {
         byte[] bytes;
         try {

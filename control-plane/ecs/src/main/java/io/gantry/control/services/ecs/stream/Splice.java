@@ -12,9 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Two sockets that say to each other what comes in. A side that reads slowly slows down the other: what is under way
- * here in one direction stays below {@link #WINDOW_BYTES} and one more message. However the stream ends, both sides are
- * told why.
+ * Relays messages between two sockets, with back-pressure: the bytes in flight in one direction stay below
+ * {@link #WINDOW_BYTES} plus one message. However the stream ends, both sides get the reason.
  */
 final class Splice implements Carried {
     static final int WINDOW_BYTES = 512 << 10;
@@ -59,7 +58,7 @@ final class Splice implements Carried {
         timer = vertx.setPeriodic(beat.toMillis(), tick -> beat());
         worker.run(() -> {
             if (worker.socket().isClosed()) {
-                // It would not tell those who begin to listen now.
+                // A closed socket does not call handlers that are set afterwards.
                 workerLeft();
                 return;
             }
@@ -136,7 +135,7 @@ final class Splice implements Carried {
         return true;
     }
 
-    /** One direction. Its fields belong to the event loop of the side that speaks. */
+    /** One direction. Its fields belong to the event loop of the sending side. */
     private static final class Flow {
         private final Peer from;
         private final Peer to;

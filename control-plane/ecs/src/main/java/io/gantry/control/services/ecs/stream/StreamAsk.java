@@ -6,11 +6,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator wants to see or to have executed.
+ * A request for a stream to a container: its logs, a command or calls.
  *
  * @param cluster a name or an ARN
  * @param task an ARN, an id, or the beginning of one
- * @param container null for the one that is meant if nobody says which
+ * @param container null for the only or the first essential one
  * @param command empty for logs
  * @param columns of the terminal; 0 if that is not known
  * @param rows of the terminal; 0 if that is not known
@@ -49,7 +49,7 @@ record StreamAsk(
         }
     }
 
-    /** Reads the parameters of an upgrade; what is unknown or malformed is refused by name. */
+    /** Reads the parameters of an upgrade; rejects unknown or malformed ones by name. */
     static StreamAsk of(Kind kind, Map<String, List<String>> parameters) {
         var reader = new Reader(parameters);
         for (String name : parameters.keySet()) {
@@ -105,24 +105,24 @@ record StreamAsk(
             };
         }
 
-        private @Nullable Long number(String name, long most) {
+        private @Nullable Long number(String name, long max) {
             String value = text(name);
             if (value == null) {
                 return null;
             }
             try {
                 long number = Long.parseLong(value);
-                if (number >= 0 && number <= most) {
+                if (number >= 0 && number <= max) {
                     return number;
                 }
             } catch (NumberFormatException notANumber) {
-                throw notWithin(name, value, most);
+                throw notWithin(name, value, max);
             }
-            throw notWithin(name, value, most);
+            throw notWithin(name, value, max);
         }
 
-        private static StreamRefused notWithin(String name, String value, long most) {
-            return StreamRefused.badRequest("%s must be a number from 0 to %d, not '%s'.".formatted(name, most, value));
+        private static StreamRefused notWithin(String name, String value, long max) {
+            return StreamRefused.badRequest("%s must be a number from 0 to %d, not '%s'.".formatted(name, max, value));
         }
     }
 }

@@ -15,15 +15,15 @@ final class StreamPermissions {
     private StreamPermissions() {}
 
     /** The action on the task; on the name as given if that names no container. */
-    static List<Permission> of(ClusterState state, StreamAsk ask) {
+    static List<Permission> of(ClusterState state, StreamAsk request) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
-        String cluster = lastPart(ask.cluster());
-        String action = ask.kind() == StreamAsk.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
-        String id = lastPart(ask.task());
-        String container = ask.container();
+        String cluster = lastPart(request.cluster());
+        String action = request.kind() == StreamAsk.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
+        String id = lastPart(request.task());
+        String container = request.container();
         var tags = new HashMap<String, String>();
         try {
-            Task task = Target.task(state, cluster, ask.task());
+            Task task = Target.task(state, cluster, request.task());
             id = task.id().toString();
             task.tags().forEach(tag -> tags.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
             container = Target.container(task, container).name();

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.stream;
 
-/** A stream that is not to be; becomes the answer to the upgrade. */
+/** Rejects a stream; it becomes the HTTP response to the upgrade. */
 final class StreamRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final int status;

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams of this node: its clients are here, their workers have dialled back to here. Before a client's upgrade is
- * answered the worker is there, so whatever is in the way is said as the answer of an HTTP request.
+ * Holds the streams of this node: clients connect here, and their workers dial back to here. A client's upgrade is
+ * answered only after the worker has connected, so any failure is reported as an HTTP response.
  */
 public final class Streams implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Streams.class);
@@ -69,7 +69,7 @@ public final class Streams implements AutoCloseable {
     private record Awaited(String account, WorkerId worker, CompletableFuture<Peer> socket) {}
 
     /**
-     * What can be set.
+     * The node's address and limits.
      *
      * @param nodeUrl where workers reach this very node
      * @param most streams of this node at the same time
@@ -79,7 +79,7 @@ public final class Streams implements AutoCloseable {
     public record Settings(String node, String nodeUrl, int most, Duration dialLimit, Duration beat) {
         private static final int USUAL_MOST = 200;
 
-        /** The usual limits. */
+        /** Uses the default limits. */
         public Settings(String node, String nodeUrl) {
             this(node, nodeUrl, USUAL_MOST, Duration.ofSeconds(10), Duration.ofSeconds(20));
         }
@@ -103,7 +103,7 @@ public final class Streams implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** What to serve, by path. */
+    /** The upgrade handlers by path. */
     public Map<String, HttpServer.Upgrade> upgrades() {
         return Map.of(
                 "/gantry/streams/logs",
@@ -128,13 +128,13 @@ public final class Streams implements AutoCloseable {
         return parameters;
     }
 
-    private Peer authorizeAndCall(StreamAsk ask, Caller caller) {
-        var record = new ExecAudit(audit, caller, ask);
+    private Peer authorizeAndCall(StreamAsk streamRequest, Caller caller) {
+        var record = new ExecAudit(audit, caller, streamRequest);
         try {
             ClusterState state = visible(fresh(), caller.identity());
-            authorizer.require(caller, _ -> StreamPermissions.of(state, ask));
-            Target target = Target.of(state, ask);
-            if (ask.kind() == Kind.EXEC
+            authorizer.require(caller, _ -> StreamPermissions.of(state, streamRequest));
+            Target target = Target.of(state, streamRequest);
+            if (streamRequest.kind() == Kind.EXEC
                     && ManagedTasks.owns(target.taskArn())
                     && !Authorizer.isRoot(caller.identity())) {
                 throw new StreamRefused(
@@ -142,7 +142,7 @@ public final class Streams implements AutoCloseable {
                         "AccessDeniedException",
                         "Only a key of the account may run commands in the tasks that Gantry manages.");
             }
-            Peer worker = call(ask, target, caller.identity());
+            Peer worker = call(streamRequest, target, caller.identity());
             record.opened(target);
             return worker;
         } catch (RuntimeException failure) {
@@ -153,16 +153,16 @@ public final class Streams implements AutoCloseable {
     }
 
     /** Has the worker dial back, for a client that is authorized already. Blocks until it has. */
-    Peer call(StreamAsk ask, Identity client) {
-        return call(ask, Target.of(visible(fresh(), client), ask), client);
+    Peer call(StreamAsk streamRequest, Identity client) {
+        return call(streamRequest, Target.of(visible(fresh(), client), streamRequest), client);
     }
 
     /** The same for a controller, which users' streams must not keep from a failover. */
-    Peer call(StreamAsk ask, AccountRegion region) {
-        return call(ask, Target.of(ClusterState.of(replica.state()).in(region), ask), null);
+    Peer call(StreamAsk streamRequest, AccountRegion region) {
+        return call(streamRequest, Target.of(ClusterState.of(replica.state()).in(region), streamRequest), null);
     }
 
-    private Peer call(StreamAsk ask, Target target, @Nullable Identity client) {
+    private Peer call(StreamAsk streamRequest, Target target, @Nullable Identity client) {
         if (closed) {
             throw closing();
         }
@@ -177,7 +177,7 @@ public final class Streams implements AutoCloseable {
             admit(id, stream);
         }
         try {
-            if (!messenger.tell(target.worker(), order(id, ask, target))) {
+            if (!messenger.tell(target.worker(), order(id, streamRequest, target))) {
                 throw new StreamRefused(
                         503,
                         "ServerException",
@@ -189,7 +189,7 @@ public final class Streams implements AutoCloseable {
                 return worker;
             }
             log.atInfo()
-                    .addKeyValue("kind", ask.kind().name().toLowerCase(Locale.ROOT))
+                    .addKeyValue("kind", streamRequest.kind().name().toLowerCase(Locale.ROOT))
                     .addKeyValue("task", target.taskArn())
                     .addKeyValue("container", target.container())
                     .addKeyValue("key", client.accessKey())
@@ -236,8 +236,8 @@ public final class Streams implements AutoCloseable {
     }
 
     /**
-     * The newest state, or what this node has without a quorum: looking into containers helps most when something is
-     * wrong, and the worker knows better than either.
+     * The newest state, or this node's own without a quorum: access to containers matters most during a failure, and
+     * the worker has the final say on its tasks.
      */
     private ClusterState fresh() {
         try {
@@ -264,46 +264,46 @@ public final class Streams implements AutoCloseable {
         return HexFormat.of().formatHex(bytes);
     }
 
-    private GantryStreamMessage order(String id, StreamAsk ask, Target target) {
+    private GantryStreamMessage order(String id, StreamAsk streamRequest, Target target) {
         String base = settings.nodeUrl().replaceFirst("/+$", "");
         return new GantryStreamMessage(
                 id,
                 id,
                 base + WORKER_PATH + "?stream=" + id,
-                switch (ask.kind()) {
+                switch (streamRequest.kind()) {
                     case LOGS -> GantryStreamMessage.LOGS;
                     case EXEC -> GantryStreamMessage.EXEC;
                     case CALLS -> GantryStreamMessage.CALLS;
                 },
                 target.taskArn(),
                 target.container(),
-                ask.command(),
-                ask.tty(),
-                ask.columns(),
-                ask.rows(),
-                ask.follow(),
-                ask.tail(),
-                ask.sinceSeconds(),
-                ask.timestamps());
+                streamRequest.command(),
+                streamRequest.tty(),
+                streamRequest.columns(),
+                streamRequest.rows(),
+                streamRequest.follow(),
+                streamRequest.tail(),
+                streamRequest.sinceSeconds(),
+                streamRequest.timestamps());
     }
 
-    /** Carries what two paused sockets say to each other. */
+    /** Relays messages between two paused sockets. */
     void splice(Peer worker, Peer client) {
         var splice = new Splice(vertx, client, worker, settings.beat(), this::ended);
         carry(splice, worker, splice::start);
     }
 
-    /** Counts what is begun here until it has {@link #ended}, and ends it with this node. */
-    void carry(Carried carried, Peer worker, Runnable begin) {
-        open.put(carried, worker);
+    /** Registers a stream until it has {@link #ended}, so that it is counted, and closed with this node. */
+    void carry(Carried stream, Peer worker, Runnable begin) {
+        open.put(stream, worker);
         begin.run();
         if (closed) {
-            carried.end(stops());
+            stream.end(stops());
         }
     }
 
-    void ended(Carried carried) {
-        open.remove(carried);
+    void ended(Carried stream) {
+        open.remove(stream);
     }
 
     private void fromWorker(HttpServerRequest request) {
@@ -339,7 +339,7 @@ public final class Streams implements AutoCloseable {
     public void close() {
         closed = true;
         awaited.values().forEach(waiting -> waiting.socket().completeExceptionally(closing()));
-        open.keySet().forEach(carried -> carried.end(stops()));
+        open.keySet().forEach(stream -> stream.end(stops()));
     }
 
     private String stops() {

@@ -28,19 +28,19 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
     private static final int ID_LENGTH = 32;
     private static final int NAMED_AT_MOST = 5;
 
-    /** Finds what is asked for, or refuses with a text that says what is in the way. */
-    static Target of(ClusterState state, StreamAsk ask) {
+    /** Resolves a request, or rejects it with the reason. */
+    static Target of(ClusterState state, StreamAsk request) {
         InstallationIdentity realm = state.realm();
         if (realm == null) {
             throw new StreamRefused(503, "ServerException", "The control plane has no quorum yet. Try again.");
         }
-        Cluster cluster = cluster(state, ask.cluster());
-        Task task = task(state, cluster.name(), ask.task());
-        Container container = container(task, ask.container());
-        if (ask.kind() == Kind.EXEC) {
+        Cluster cluster = cluster(state, request.cluster());
+        Task task = task(state, cluster.name(), request.task());
+        Container container = container(task, request.container());
+        if (request.kind() == Kind.EXEC) {
             checkRunning(task, container);
         }
-        Worker worker = worker(state, task, ask);
+        Worker worker = worker(state, task, request);
         return new Target(
                 worker.id(),
                 Check.present(worker.node(), worker),
@@ -84,16 +84,14 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
                             .formatted(given, cluster));
         }
         if (found.size() > 1) {
+            String ids = found.stream()
+                    .limit(NAMED_AT_MOST)
+                    .map(task -> task.id().toString())
+                    .collect(Collectors.joining(", "));
             throw StreamRefused.conflict(
                     "AmbiguousTaskException",
                     "Several tasks begin with '%s': %s%s"
-                            .formatted(
-                                    prefix,
-                                    found.stream()
-                                            .limit(NAMED_AT_MOST)
-                                            .map(task -> task.id().toString())
-                                            .collect(Collectors.joining(", ")),
-                                    found.size() > NAMED_AT_MOST ? " and others." : "."));
+                            .formatted(prefix, ids, found.size() > NAMED_AT_MOST ? " and others." : "."));
         }
         return found.getFirst();
     }
@@ -132,7 +130,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         }
     }
 
-    private static Worker worker(ClusterState state, Task task, StreamAsk ask) {
+    private static Worker worker(ClusterState state, Task task, StreamAsk request) {
         Worker worker = state.workers().get(task.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             throw StreamRefused.conflict(
@@ -150,7 +148,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
                     "The agent of the worker %s does not carry streams: it is Amazon's, or an older one of Gantry."
                             .formatted(worker.id()));
         }
-        if (ask.tty() && !worker.attributes().containsKey(GantryStreamMessage.TTY_CAPABILITY)) {
+        if (request.tty() && !worker.attributes().containsKey(GantryStreamMessage.TTY_CAPABILITY)) {
             throw StreamRefused.conflict(
                     "TtyNotSupportedException",
                     "The worker %s runs plain processes and has no terminals to give; ask without."

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes concurrent calls to the engine or function of one task, over a stream of its worker. */
+/** Makes concurrent calls to the engine or Lambda function in one task, over a stream of its worker. */
 public final class TaskChannel {
     private static final Duration BEAT = Duration.ofSeconds(1);
     private static final Duration MAX_SILENCE = Duration.ofSeconds(20);

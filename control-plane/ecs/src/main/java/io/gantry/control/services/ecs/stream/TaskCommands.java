@@ -97,7 +97,7 @@ public final class TaskCommands {
                 kind, task.cluster(), task.id().toString(), null, command, false, 0, 0, false, lines, null, false);
     }
 
-    private CompletableFuture<String> open(AccountRegion region, StreamAsk ask, byte[] input, Duration timeout) {
+    private CompletableFuture<String> open(AccountRegion region, StreamAsk request, byte[] input, Duration timeout) {
         Streams bound = streams;
         if (bound == null) {
             return CompletableFuture.failedFuture(new IOException("The node is starting."));
@@ -105,7 +105,7 @@ public final class TaskCommands {
         var result = new CompletableFuture<String>();
         Thread.startVirtualThread(() -> {
             try {
-                Peer worker = bound.call(ask, region);
+                Peer worker = bound.call(request, region);
                 worker.run(() -> exchange(worker.socket(), input, result));
                 var _ = result.whenComplete((_, _) -> worker.close(Splice.GOING_AWAY, "done"));
             } catch (RuntimeException unreachable) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.ServerException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Who may open a stream's socket, and what refusals look like. */
+/** Authenticates the upgrades of stream sockets, and writes their error responses. */
 final class Upgrades {
     private static final Logger log = LoggerFactory.getLogger(Upgrades.class);
 

@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.Placement;
 import io.gantry.control.services.elb.core.S3AccessLogs;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ record WorkerScope(State root, WorkerKey key, String region) {
                 .distinct();
     }
 
-    /** What a request names, for the message of a denial. */
+    /** The resource that a request names, for the message of a denial. */
     static String subject(SdkPojo request) {
         String named = switch (request) {
             case SubmitTaskStateChangeRequest report -> report.task();
@@ -152,15 +153,14 @@ record WorkerScope(State root, WorkerKey key, String region) {
     /** The containers of the worker's tasks in its own account, those of running tasks first. */
     private Stream<Placed> containers(boolean alsoStopped) {
         WorkerId instance = key.instance();
-        return instance == null
-                ? Stream.empty()
-                : states().stream()
-                        .filter(state -> EcsArns.of(state)
-                                .realm()
-                                .account()
-                                .equals(key.region().account()))
-                        .flatMap(state -> (alsoStopped ? state.tasksOn(instance) : state.aliveOn(instance))
-                                .flatMap(task -> containers(state, task)));
+        if (instance == null) {
+            return Stream.empty();
+        }
+        return states().stream()
+                .filter(state ->
+                        EcsArns.of(state).realm().account().equals(key.region().account()))
+                .flatMap(state -> (alsoStopped ? state.tasksOn(instance) : state.aliveOn(instance))
+                        .flatMap(task -> containers(state, task)));
     }
 
     private static Stream<Placed> containers(ClusterState state, Task task) {
@@ -197,44 +197,42 @@ record WorkerScope(State root, WorkerKey key, String region) {
 
     /** The last lines of a task can arrive after it has stopped. */
     private Stream<Placed> loggingTo(@Nullable String group, @Nullable String stream) {
-        return group == null
-                ? Stream.empty()
-                : containers(true).filter(placed -> {
-                    LogConfiguration logging = placed.container().logConfiguration();
-                    if (logging == null || !AwsLogsOptions.DRIVER.equals(logging.logDriverAsString())) {
-                        return false;
-                    }
-                    Map<String, String> options = logging.options();
-                    // Without a prefix, a stream has its container's id, which only
-                    // the worker knows.
-                    String prefix = options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
-                    return group.equals(options.get(AwsLogsOptions.GROUP))
-                            && region.equals(options.get(AwsLogsOptions.REGION))
-                            && (stream == null
-                                    || prefix.isEmpty()
-                                    || stream.equals(prefix
-                                            + '/'
-                                            + placed.container().name()
-                                            + '/'
-                                            + placed.task().id()));
-                });
+        return group == null ? Stream.empty() : containers(true).filter(placed -> logsTo(placed, group, stream));
     }
 
-    /** Whether the stream holds the access logs of a balancer that has a node on the worker. */
+    private boolean logsTo(Placed placed, String group, @Nullable String stream) {
+        LogConfiguration logging = placed.container().logConfiguration();
+        if (logging == null || !AwsLogsOptions.DRIVER.equals(logging.logDriverAsString())) {
+            return false;
+        }
+        Map<String, String> options = logging.options();
+        // Without a prefix, a stream has its container's id, which only the worker knows.
+        String prefix = options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
+        return group.equals(options.get(AwsLogsOptions.GROUP))
+                && region.equals(options.get(AwsLogsOptions.REGION))
+                && (stream == null || prefix.isEmpty() || stream.equals(streamName(prefix, placed)));
+    }
+
+    private static String streamName(String prefix, Placed placed) {
+        return prefix + '/' + placed.container().name() + '/' + placed.task().id();
+    }
+
+    /** Whether the stream holds the access logs of a balancer that has a balancer node on the worker. */
     private boolean hostsBalancerOf(@Nullable String group, @Nullable String stream) {
         WorkerId instance = key.instance();
         return instance != null
                 && group != null
                 && stream != null
                 && BalancerNodes.placements(root)
-                        .anyMatch(placement -> placement.nodeOn(instance) != null
-                                && placement.region().region().equals(region)
-                                && placement
-                                        .region()
-                                        .account()
-                                        .equals(key.region().account())
-                                && stream.startsWith(AccessLogs.streamPrefix(placement.balancerArn()))
-                                && S3AccessLogs.logGroups(root.in(placement.region()), placement.balancerArn())
-                                        .contains(group));
+                        .anyMatch(placement ->
+                                placement.nodeOn(instance) != null && isAccessLog(placement, group, stream));
+    }
+
+    private boolean isAccessLog(Placement placement, String group, String stream) {
+        return placement.region().region().equals(region)
+                && placement.region().account().equals(key.region().account())
+                && stream.startsWith(AccessLogs.streamPrefix(placement.balancerArn()))
+                && S3AccessLogs.logGroups(root.in(placement.region()), placement.balancerArn())
+                        .contains(group);
     }
 }

@@ -16,8 +16,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The members of a container that agents take as objects of the Docker Engine API, written as JSON texts. How processes
- * and their memory are shared is not among them: agents make that of the task's own members.
+ * Renders the members of a container definition that agents expect as JSON objects of the Docker Engine API. The PID
+ * and IPC modes are not among them: agents derive those from the task's members.
  *
  * @see <a href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Container">Docker Engine API, container
  *     create</a>
@@ -57,13 +57,13 @@ final class DockerConfigs {
     }
 
     private static ObjectNode healthCheck(HealthCheck check) {
-        ObjectNode node = JSON.createObjectNode();
-        node.set("Test", texts(test(check.command())));
-        putSeconds(node, "Interval", check.interval());
-        putSeconds(node, "Timeout", check.timeout());
-        putSeconds(node, "StartPeriod", check.startPeriod());
-        put(node, "Retries", check.retries());
-        return node;
+        ObjectNode json = JSON.createObjectNode();
+        json.set("Test", texts(test(check.command())));
+        putSeconds(json, "Interval", check.interval());
+        putSeconds(json, "Timeout", check.timeout());
+        putSeconds(json, "StartPeriod", check.startPeriod());
+        put(json, "Retries", check.retries());
+        return json;
     }
 
     /** Docker needs a prefix: a single string with shell syntax runs in a shell. */
@@ -123,10 +123,10 @@ final class DockerConfigs {
     }
 
     private static ObjectNode log(LogConfiguration log) {
-        ObjectNode node = JSON.createObjectNode();
-        node.put("Type", log.logDriverAsString());
-        putTexts(node, "Config", log.options());
-        return node;
+        ObjectNode json = JSON.createObjectNode();
+        json.put("Type", log.logDriverAsString());
+        putTexts(json, "Config", log.options());
+        return json;
     }
 
     private void linux(ObjectNode host, LinuxParameters linux) {
@@ -165,14 +165,14 @@ final class DockerConfigs {
     }
 
     private static ObjectNode device(Device device) {
-        ObjectNode node = JSON.createObjectNode();
+        ObjectNode json = JSON.createObjectNode();
         String inside = device.containerPath();
-        node.put("PathOnHost", device.hostPath());
-        node.put("PathInContainer", inside == null ? device.hostPath() : inside);
+        json.put("PathOnHost", device.hostPath());
+        json.put("PathInContainer", inside == null ? device.hostPath() : inside);
         var letters = new StringBuilder();
         device.permissionsAsStrings().forEach(each -> letters.append(letter(each)));
-        node.put("CgroupPermissions", letters.isEmpty() ? "rwm" : letters.toString());
-        return node;
+        json.put("CgroupPermissions", letters.isEmpty() ? "rwm" : letters.toString());
+        return json;
     }
 
     private static char letter(String permission) {
@@ -183,41 +183,41 @@ final class DockerConfigs {
         };
     }
 
-    private static void put(ObjectNode node, String name, @Nullable String value) {
+    private static void put(ObjectNode json, String name, @Nullable String value) {
         if (value != null) {
-            node.put(name, value);
+            json.put(name, value);
         }
     }
 
-    private static void put(ObjectNode node, String name, @Nullable Boolean value) {
+    private static void put(ObjectNode json, String name, @Nullable Boolean value) {
         if (value != null) {
-            node.put(name, value);
+            json.put(name, value);
         }
     }
 
-    private static void put(ObjectNode node, String name, @Nullable Integer value) {
+    private static void put(ObjectNode json, String name, @Nullable Integer value) {
         if (value != null) {
-            node.put(name, value);
+            json.put(name, value);
         }
     }
 
-    private static void putSeconds(ObjectNode node, String name, @Nullable Integer seconds) {
+    private static void putSeconds(ObjectNode json, String name, @Nullable Integer seconds) {
         if (seconds != null) {
-            node.put(name, seconds * NANOS_PER_SECOND);
+            json.put(name, seconds * NANOS_PER_SECOND);
         }
     }
 
-    private static void putTexts(ObjectNode node, String name, List<String> values) {
+    private static void putTexts(ObjectNode json, String name, List<String> values) {
         if (!values.isEmpty()) {
-            node.set(name, texts(values));
+            json.set(name, texts(values));
         }
     }
 
-    private static void putTexts(ObjectNode node, String name, Map<String, String> values) {
+    private static void putTexts(ObjectNode json, String name, Map<String, String> values) {
         if (!values.isEmpty()) {
             ObjectNode object = JSON.createObjectNode();
             values.forEach(object::put);
-            node.set(name, object);
+            json.set(name, object);
         }
     }
 

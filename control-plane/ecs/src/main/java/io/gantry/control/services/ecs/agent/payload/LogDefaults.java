@@ -11,9 +11,8 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 
 /**
- * How containers deliver what they write if their definition does not say: as the account has it when the task is sent
- * to its agent. As long as nobody has chosen, engines do what they always do and let containers wait, so that no line
- * is lost.
+ * Applies the account's default log driver mode, as set when the task is sent to its agent, to containers whose
+ * definition has none. Without that setting, container engines use their default, blocking mode, which loses no line.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>

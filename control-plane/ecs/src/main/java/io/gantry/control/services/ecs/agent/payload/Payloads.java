@@ -41,7 +41,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import software.amazon.awssdk.services.ecs.model.Volume;
 import software.amazon.awssdk.services.ecs.model.VolumeFrom;
 
-/** What an agent is told of a task: its definition with the overrides merged in. */
+/** Renders the payload of a task for its agent: the task definition with the overrides merged in. */
 public final class Payloads {
     private static final double UNITS_PER_CPU = 1024;
     private static final int DEFAULT_STORAGE_GIB = 20;
@@ -49,14 +49,14 @@ public final class Payloads {
 
     private final InstallationIdentity realm;
 
-    /** Those that were described last: what is told at once is mostly of one kind. */
+    /** The containers rendered last, as consecutive tasks mostly share a definition. */
     private @Nullable Containers latest;
 
     public Payloads(InstallationIdentity realm) {
         this.realm = realm;
     }
 
-    /** Containers as they are for each task of a kind, but for their ARNs. */
+    /** The rendered containers of a definition, without their per-task ARNs. */
     private record Containers(
             TaskDefinition definition,
             Map<String, String> digests,
@@ -69,7 +69,7 @@ public final class Payloads {
         }
     }
 
-    /** The order to run a task, without credentials. */
+    /** The payload that starts a task, without credentials. */
     public static AcsTask order(ClusterState state, Task task) {
         return new Payloads(Check.present(state.realm(), "realm")).run(state, task);
     }
@@ -294,7 +294,7 @@ public final class Payloads {
                         Objects.requireNonNullElse(policy.restartAttemptPeriod(), RESTART_ATTEMPT_PERIOD_SECONDS));
     }
 
-    /** How the agent logs in where the image is; null if anybody may pull it. */
+    /** The agent's registry authentication; null for an anonymous pull. */
     private AcsContainer.@Nullable RegistryAuthentication registry(
             ContainerDefinition definition, TaskDefinition taskDefinition) {
         if (definition.repositoryCredentials() != null) {

@@ -7,34 +7,34 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What agents tell of the parts of their machines, in the words of the API. */
+/** Converts the instance statuses that agents report to the types and statuses of the API. */
 final class MachineParts {
 
     private MachineParts() {}
 
-    static MachineHealth health(List<InstanceStatus> told, long nowMillis) {
-        return new MachineHealth(told.stream().map(MachineParts::part).toList(), nowMillis);
+    static MachineHealth health(List<InstanceStatus> reported, long nowMillis) {
+        return new MachineHealth(reported.stream().map(MachineParts::part).toList(), nowMillis);
     }
 
-    private static PartHealth part(InstanceStatus told) {
+    private static PartHealth part(InstanceStatus reported) {
         return new PartHealth(
-                type(told.type()),
-                status(told.status()),
-                told.statusReason(),
-                millis(told.lastUpdated()),
-                millis(told.lastStatusChange()));
+                type(reported.type()),
+                status(reported.status()),
+                reported.statusReason(),
+                millis(reported.lastUpdated()),
+                millis(reported.lastStatusChange()));
     }
 
     /** Agents write ContainerRuntime where the API has CONTAINER_RUNTIME. */
-    private static String type(@Nullable String told) {
-        return told == null
+    private static String type(@Nullable String reported) {
+        return reported == null
                 ? "UNKNOWN"
-                : told.replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
+                : reported.replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
     }
 
-    private static String status(@Nullable String told) {
-        return switch (told) {
-            case "OK", "IMPAIRED", "INITIALIZING" -> told;
+    private static String status(@Nullable String reported) {
+        return switch (reported) {
+            case "OK", "IMPAIRED", "INITIALIZING" -> reported;
             case null, default -> "INSUFFICIENT_DATA";
         };
     }

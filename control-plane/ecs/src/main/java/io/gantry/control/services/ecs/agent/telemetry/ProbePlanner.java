@@ -78,7 +78,7 @@ public final class ProbePlanner {
         return plans;
     }
 
-    /** Whether a worker has a tunnel that other machines can reach. */
+    /** Whether a worker has a tunnel that other workers can reach. */
     public static boolean hasTunnel(Worker worker) {
         return Endpoint.of(worker) != null;
     }
@@ -122,8 +122,8 @@ public final class ProbePlanner {
 
     /** The worker that does not hold the address probes the one that does. */
     private void addListeners(State root, Placement placement) {
-        for (Placement.Node node : placement.nodes()) {
-            Worker worker = ClusterState.of(root).workers().get(node.worker());
+        for (Placement.Node balancerNode : placement.nodes()) {
+            Worker worker = ClusterState.of(root).workers().get(balancerNode.worker());
             Endpoint host = worker == null ? null : Endpoint.of(worker);
             if (host != null) {
                 listeners(root, placement, host.address()).forEach(probe -> add(host, probe));
@@ -140,7 +140,7 @@ public final class ProbePlanner {
         return BalancerNodes.placements(root)
                 .filter(placement -> !isLoopback(placement.address()))
                 .filter(placement -> placement.nodes().stream()
-                        .anyMatch(node -> BalancerNodes.serves(root.in(placement.region()), node)));
+                        .anyMatch(balancerNode -> BalancerNodes.serves(root.in(placement.region()), balancerNode)));
     }
 
     /** A probe of each of a balancer's TCP ports. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket over which agents tell what their tasks use and how their health checks go. */
+/** Serves the TCS WebSocket, over which agents report the usage and health of their tasks. */
 public final class TcsEndpoint implements HttpServer.Upgrade {
     private static final Logger log = LoggerFactory.getLogger(TcsEndpoint.class);
 

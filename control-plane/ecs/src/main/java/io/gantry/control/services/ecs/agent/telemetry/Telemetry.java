@@ -34,10 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What agents tell of their tasks, whatever carries it: what they use and how their health checks go. Safe for use by
- * many threads.
- */
+/** Processes the usage and health that agents report, independently of the transport. Thread-safe. */
 public final class Telemetry {
     private static final long MAX_TRAFFIC_AGE_MILLIS = 600_000;
 
@@ -79,13 +76,13 @@ public final class Telemetry {
         return traffic;
     }
 
-    /** An agent, and whose it is. */
+    /** A reporting worker, with its account and region. */
     public record Reporter(AccountRegion namespace, WorkerId worker) {}
 
     /**
-     * Takes what an agent tells.
+     * Processes an agent's message.
      *
-     * @return what it is answered; null for nothing
+     * @return the reply; null for none
      */
     public @Nullable TcsMessage answer(Reporter from, TcsMessage message) {
         return switch (message) {

@@ -50,19 +50,16 @@ public final class WorkerReports {
                 .filter(probe -> probe.kind() == Probe.Kind.LISTENER)
                 .map(Probe::to)
                 .toList();
-        reports.put(
-                worker,
-                new Stored(
-                        new CheckReport(
-                                report.findings().stream().limit(MAX_FINDINGS).toList(),
-                                planned(report.sent(), plan),
-                                planned(report.passed(), plan),
-                                planned(report.failed(), plan),
-                                balancers.stream()
-                                        .distinct()
-                                        .filter(report.addresses()::contains)
-                                        .toList()),
-                        clock.nanoTime()));
+        var accepted = new CheckReport(
+                report.findings().stream().limit(MAX_FINDINGS).toList(),
+                planned(report.sent(), plan),
+                planned(report.passed(), plan),
+                planned(report.failed(), plan),
+                balancers.stream()
+                        .distinct()
+                        .filter(report.addresses()::contains)
+                        .toList());
+        reports.put(worker, new Stored(accepted, clock.nanoTime()));
         return new GantryProbePlanMessage(message.sentMillis(), clock.nowMillis(), plan);
     }
 

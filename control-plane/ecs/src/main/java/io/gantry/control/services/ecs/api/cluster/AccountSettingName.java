@@ -36,9 +36,9 @@ public enum AccountSettingName {
     @SuppressWarnings("ImmutableEnumChecker") // made by List.of
     private final List<String> others;
 
-    AccountSettingName(String text, String standard, String... others) {
+    AccountSettingName(String text, String defaultValue, String... others) {
         this.text = text;
-        this.standard = standard;
+        this.standard = defaultValue;
         this.others = List.of(others);
     }
 
@@ -54,7 +54,7 @@ public enum AccountSettingName {
         return Arrays.stream(values()).map(AccountSettingName::text).collect(Collectors.joining(",", "[", "]"));
     }
 
-    /** In ECS's words. */
+    /** The name in the API. */
     public String text() {
         return text;
     }
@@ -77,7 +77,7 @@ public enum AccountSettingName {
         }
     }
 
-    /** What holds for a principal: its own choice, or the root user's, or ECS's. */
+    /** The effective value for a principal: its own, or else the root user's, or else the default. */
     String effective(ClusterState state, String principal, String root) {
         var own = state.accountSettings().get(new AccountSetting.Key(principal, text));
         if (own != null) {

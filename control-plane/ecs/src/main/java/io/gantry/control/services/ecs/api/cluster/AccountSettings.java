@@ -27,8 +27,8 @@ import software.amazon.awssdk.services.ecs.model.Setting;
 import software.amazon.awssdk.services.ecs.model.SettingType;
 
 /**
- * The operations on account settings. Whoever may call them is the root user, who may do so for all principals; what it
- * chooses for itself is the default of all others.
+ * The operations on account settings. The caller acts as the root user, who may change the settings of any principal;
+ * the root user's settings are the defaults of all others.
  */
 public final class AccountSettings {
     private static final int PAGE = 10;
@@ -36,8 +36,8 @@ public final class AccountSettings {
 
     private final EcsRequest quorum;
 
-    public AccountSettings(EcsRequest quorum) {
-        this.quorum = quorum;
+    public AccountSettings(EcsRequest log) {
+        this.quorum = log;
     }
 
     public ListAccountSettingsResponse list(ListAccountSettingsRequest request) {
@@ -102,7 +102,7 @@ public final class AccountSettings {
         return setting(name, chosen, principal);
     }
 
-    /** What is answered is what holds for the principal from then on. */
+    /** Returns the setting that is effective for the principal afterwards. */
     public DeleteAccountSettingResponse delete(DeleteAccountSettingRequest request) {
         AccountSettingName name = AccountSettingName.of(required("name", request.nameAsString()));
         EcsArns names = EcsArns.of(quorum.state());

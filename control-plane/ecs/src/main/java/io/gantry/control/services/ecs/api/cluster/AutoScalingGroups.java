@@ -118,9 +118,9 @@ final class AutoScalingGroups {
         return Members.unsupported("autoScalingGroupProvider." + member, value, ApiErrors::invalid);
     }
 
-    private static void within(String member, @Nullable Integer value, int least, int most) {
-        if (value != null && (value < least || value > most)) {
-            throw ApiErrors.invalid("%s must be between %d and %d.".formatted(member, least, most));
+    private static void within(String member, @Nullable Integer value, int min, int max) {
+        if (value != null && (value < min || value > max)) {
+            throw ApiErrors.invalid("%s must be between %d and %d.".formatted(member, min, max));
         }
     }
 }

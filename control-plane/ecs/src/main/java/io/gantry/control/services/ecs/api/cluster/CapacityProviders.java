@@ -49,8 +49,8 @@ public final class CapacityProviders {
 
     private final EcsRequest quorum;
 
-    public CapacityProviders(EcsRequest quorum) {
-        this.quorum = quorum;
+    public CapacityProviders(EcsRequest log) {
+        this.quorum = log;
     }
 
     public CreateCapacityProviderResponse create(CreateCapacityProviderRequest request) {
@@ -206,7 +206,7 @@ public final class CapacityProviders {
                 .build();
     }
 
-    /** What a cluster may have; whether there are such providers is judged later. */
+    /** Validates a cluster's list of providers; their existence is validated at apply. */
     static List<String> checked(List<String> providers) {
         if (providers.size() > MOST_OF_CLUSTER) {
             throw ApiErrors.invalid("A cluster can have up to 20 capacity providers.");

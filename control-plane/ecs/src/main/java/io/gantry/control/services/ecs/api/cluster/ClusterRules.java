@@ -8,10 +8,7 @@ import software.amazon.awssdk.services.ecs.model.ClusterConfiguration;
 import software.amazon.awssdk.services.ecs.model.ClusterSetting;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandConfiguration;
 
-/**
- * What clusters may be configured to. Container Insights is stored and shown: whoever collects metrics may ask for it,
- * and nothing else in ECS does.
- */
+/** Validates the settings and configuration of clusters. */
 final class ClusterRules {
     static final String INSIGHTS = "containerInsights";
     private static final List<String> INSIGHTS_VALUES = List.of("enabled", "enhanced", "disabled");

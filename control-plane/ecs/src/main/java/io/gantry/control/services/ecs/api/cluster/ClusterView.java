@@ -34,6 +34,8 @@ final class ClusterView {
 
     software.amazon.awssdk.services.ecs.model.Cluster of(Cluster cluster, Set<ClusterField> include) {
         var spec = cluster.spec();
+        boolean showsAttachments = include.contains(ClusterField.ATTACHMENTS)
+                && !spec.capacityProviders().isEmpty();
         return software.amazon.awssdk.services.ecs.model.Cluster.builder()
                 .clusterArn(names.cluster(cluster.name()))
                 .clusterName(cluster.name())
@@ -50,11 +52,7 @@ final class ClusterView {
                 .capacityProviders(spec.capacityProviders())
                 .defaultCapacityProviderStrategy(spec.defaultCapacityProviderStrategy())
                 // Nothing has to be set up for a provider, so this is never in progress.
-                .attachmentsStatus(
-                        include.contains(ClusterField.ATTACHMENTS)
-                                        && !spec.capacityProviders().isEmpty()
-                                ? "UPDATE_COMPLETE"
-                                : null)
+                .attachmentsStatus(showsAttachments ? "UPDATE_COMPLETE" : null)
                 .build();
     }
 

@@ -39,8 +39,8 @@ public final class Clusters {
 
     private final EcsRequest quorum;
 
-    public Clusters(EcsRequest quorum) {
-        this.quorum = quorum;
+    public Clusters(EcsRequest log) {
+        this.quorum = log;
     }
 
     public CreateClusterResponse create(CreateClusterRequest request) {
@@ -70,7 +70,7 @@ public final class Clusters {
                 .build();
     }
 
-    /** What the request does not say is as the settings of the account have it. */
+    /** The request's settings, or else the account's Container Insights setting. */
     private List<ClusterSetting> settings(EcsArns names, CreateClusterRequest request) {
         return request.settings().isEmpty()
                 ? List.of(ClusterRules.insights(

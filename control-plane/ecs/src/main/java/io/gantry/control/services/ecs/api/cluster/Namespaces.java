@@ -31,7 +31,7 @@ public final class Namespaces {
 
     private Namespaces() {}
 
-    public static ListServicesByNamespaceResponse services(EcsRequest quorum, ListServicesByNamespaceRequest request) {
+    public static ListServicesByNamespaceResponse services(EcsRequest log, ListServicesByNamespaceRequest request) {
         var pages = Pages.of(
                 ApiErrors::invalid,
                 PAGE,
@@ -39,18 +39,18 @@ public final class Namespaces {
                 request.maxResults(),
                 request.nextToken(),
                 List.of("N", request.namespace()));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String id = existing(state, request.namespace()).id();
         String last = pages.last(key -> key);
         ServiceKey after = last == null ? null : ServiceKey.parse(last.contains("/") ? last : last + '/');
-        Stream<Service> members = state.state()
+        Stream<Service> services = state.state()
                 .get(ServiceConnectMember.TABLE)
                 .values()
                 .map(ServiceConnectMember::service)
                 .filter(key -> after == null || key.compareTo(after) > 0)
                 .flatMap(key -> Stream.ofNullable(state.services().get(key)))
                 .filter(service -> service.active() && isIn(service, id));
-        var page = pages.cut(members, service -> service.key().toString());
+        var page = pages.cut(services, service -> service.key().toString());
         EcsArns names = EcsArns.of(state);
         return ListServicesByNamespaceResponse.builder()
                 .serviceArns(page.rows().stream()
@@ -81,12 +81,12 @@ public final class Namespaces {
 
     /** Validates a cluster's default; the command creates a missing name, and removes an empty one. */
     static @Nullable ClusterServiceConnectDefaults defaults(
-            EcsRequest quorum, @Nullable ClusterServiceConnectDefaultsRequest given) {
+            EcsRequest log, @Nullable ClusterServiceConnectDefaultsRequest given) {
         String reference = given == null ? null : given.namespace();
         if (reference == null) {
             return null;
         }
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         if (state.level() < 2) {
             if (reference.isEmpty()) {
                 return null;

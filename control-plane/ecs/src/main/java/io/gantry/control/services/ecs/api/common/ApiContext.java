@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * What the operations work with.
+ * The dependencies of ECS's operations.
  *
- * @param random breaks ties between machines; safe for use by many threads
+ * @param random breaks ties between container instances; safe for use by many threads
  * @param deadline how long an operation waits for the log, in all, before it tells the client to try again
- * @param live what is nice to know of machines and tasks
- * @param clock tells whether what is known is still fresh
+ * @param live volatile data on workers and tasks
+ * @param clock measures the age of that data
  * @param waiting how an operation waits for the log
  */
 public record ApiContext(
@@ -34,7 +34,7 @@ public record ApiContext(
         Clock clock,
         Waiting waiting) {
 
-    /** All that a caller has to do with: what its region and its account have. */
+    /** The context of the caller's account and region. */
     public ApiContext of(Caller caller) {
         ClusterState state = ClusterState.of(replica.state());
         if (state.realm() == null) {
@@ -51,7 +51,7 @@ public record ApiContext(
         return on(log.within(namespace), replica.in(namespace), observations.in(namespace));
     }
 
-    /** The same but for what happens, which happens in a draft alone. */
+    /** The same context, with commands applied only to a copy of the state. */
     public ApiContext in(Draft draft) {
         return on(draft, draft, observations);
     }

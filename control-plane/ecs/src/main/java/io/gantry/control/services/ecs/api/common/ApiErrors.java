@@ -28,10 +28,10 @@ import software.amazon.awssdk.services.ecs.model.ServiceNotFoundException;
 import software.amazon.awssdk.services.ecs.model.TargetNotFoundException;
 import software.amazon.awssdk.services.ecs.model.TaskSetNotFoundException;
 
-/** The errors of ECS, by what went wrong. */
+/** Builds the exceptions of the ECS API, and maps rejected commands to them. */
 public final class ApiErrors {
 
-    /** Rather than the 500 of ECS's model: also clients without a model know that it passes. */
+    /** Used instead of the 500 of ECS's model, so that clients without the model also see a transient error. */
     private static final int UNAVAILABLE = 503;
 
     private ApiErrors() {}
@@ -76,7 +76,7 @@ public final class ApiErrors {
         return (EcsException) TargetNotFoundException.builder().message(message).build();
     }
 
-    /** The client is right and should try again: SDKs do so on their own. */
+    /** A transient error, which SDKs retry. */
     public static EcsException unavailable(String message) {
         return (EcsException) ServerException.builder()
                 .statusCode(UNAVAILABLE)
@@ -84,12 +84,12 @@ public final class ApiErrors {
                 .build();
     }
 
-    /** For a node that does not know yet what it serves. */
+    /** For a node that does not know the installation's identity yet. */
     static EcsException unfounded() {
         return unavailable("The installation has not been founded yet.");
     }
 
-    /** Throws what a refused command means to the client; other replies pass. */
+    /** Throws the error of a rejected command; other replies pass. */
     public static void check(Reply reply) {
         if (reply instanceof Refused refused) {
             throw of(refused);
@@ -144,7 +144,7 @@ public final class ApiErrors {
         };
     }
 
-    /** Throws if a request breaks its model, for operations with complaints of their own before. */
+    /** Validates a request against its model, for operations whose own validation comes first. */
     public static void checkModel(SdkPojo request, Function<String, EcsException> error) {
         List<Violation> found = Violations.of(request);
         if (!found.isEmpty()) {

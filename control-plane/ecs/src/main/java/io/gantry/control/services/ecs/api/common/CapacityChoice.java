@@ -43,7 +43,7 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
                         : CapacityStrategyRules.usable(strategy));
     }
 
-    /** What a valid strategy asks for; EC2 if it is empty. */
+    /** The choice for a valid strategy; EC2 if it is empty. */
     public static CapacityChoice of(List<CapacityProviderStrategyItem> strategy) {
         return strategy.isEmpty()
                 ? new CapacityChoice(Capacity.EC2, List.of())
@@ -68,7 +68,7 @@ public record CapacityChoice(String launchType, List<CapacityProviderStrategyIte
         }
     }
 
-    /** Fargate has no machines that anybody could choose among. */
+    /** Rejects placement constraints and strategies for Fargate, whose hosts cannot be chosen. */
     public void check(List<PlacementConstraint> constraints, List<PlacementStrategy> strategies) {
         if (isFargate() && !constraints.isEmpty()) {
             throw ApiErrors.invalid("Placement constraints are not supported with FARGATE launch type.");

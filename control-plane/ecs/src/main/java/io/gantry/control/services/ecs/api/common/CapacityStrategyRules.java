@@ -8,8 +8,7 @@ import java.util.Set;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /**
- * What may be asked of a capacity provider strategy, whatever its cluster has. Whether the cluster has its providers is
- * judged when the command is applied.
+ * Validates a capacity provider strategy by itself. Whether the cluster has its providers is validated at apply.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_CapacityProviderStrategyItem.html">CapacityProviderStrategyItem</a>

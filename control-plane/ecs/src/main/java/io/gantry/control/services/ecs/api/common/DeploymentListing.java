@@ -21,7 +21,7 @@ public record DeploymentListing(
     private static final int LARGEST_PAGE = 100;
     private static final int MOST_DESCRIBED = 20;
 
-    /** What a deployment is found and sorted by; a page ends at one. */
+    /** The sort key of a deployment, which is also the cursor of a page. */
     public record Position(long createdAtMillis, String id) implements Comparable<Position> {
         private static final Comparator<Position> ORDER =
                 Comparator.comparingLong(Position::createdAtMillis).reversed().thenComparing(Position::id);

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A copy of the state on which a request that takes several commands is tried first: if one of them would be refused,
- * none is proposed in earnest. For one thread.
+ * Applies commands to a copy of the state, so that a request of several commands can be tried first: if one would be
+ * rejected, none is proposed. Not thread-safe.
  */
 public final class Draft implements CommandLog, Replica {
     private ClusterState state;
@@ -50,7 +50,7 @@ public final class Draft implements CommandLog, Replica {
 
     @Override
     public void addListener(Listener listener) {
-        // Nobody is to learn of what does not happen.
+        // A dry run notifies no listener.
     }
 
     @Override

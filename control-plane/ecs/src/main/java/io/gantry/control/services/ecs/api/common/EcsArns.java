@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.UUID;
 
-/** The full names of everything in an installation. */
+/** Builds the ARNs of ECS resources in one account and region. */
 public record EcsArns(InstallationIdentity realm) {
 
     public static EcsArns of(ClusterState state) {
@@ -93,7 +93,7 @@ public record EcsArns(InstallationIdentity realm) {
         return arn("capacity-provider/" + name);
     }
 
-    /** Who owns everything as long as there are no other users. */
+    /** The ARN of the account's root user. */
     public String root() {
         return realm.root();
     }

@@ -36,7 +36,7 @@ public final class EcsRequest {
         return new EcsRequest(context, LogAccess.writing(target(context), call), null);
     }
 
-    /** The same request, with its caller as the launcher of the tasks and services that it starts. */
+    /** The same request, with its caller as the launching principal of the tasks and services that it starts. */
     public EcsRequest by(Caller caller) {
         return new EcsRequest(context, log, Launchers.encode(caller.identity()));
     }
@@ -92,7 +92,7 @@ public final class EcsRequest {
         return submit(command, idempotent(command));
     }
 
-    /** As {@link #commit}, but the caller does not become the service's launcher. */
+    /** As {@link #commit}, but the caller does not become the service's launching principal. */
     public Reply commitKeepingLauncher(Command command) {
         return withinQuotas(log.commitUnconditionally(idempotent(command)));
     }
@@ -104,7 +104,7 @@ public final class EcsRequest {
 
     private Reply submit(Command command, Command submitted) {
         ServiceKey service = RecordLauncher.subjectOf(command);
-        // Below feature level 2 there are no users or roles, so no launcher is recorded.
+        // Below feature level 2 there are no users or roles, so no launching principal is recorded.
         if (service != null
                 && (launchedBy != null || log.state().get(ServiceLauncher.TABLE).get(service) != null)) {
             return withinQuotas(log.commitUnconditionally(new RecordLauncher(service, launchedBy, submitted)));

@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.api.common;
 
 import java.net.URI;
 
-/** Where agents reach this installation; the addresses must outlive a single node's leadership. */
+/** The URLs at which agents reach this installation; they must stay valid across leader changes. */
 public interface Endpoints {
 
     /** URL below which agents open their command channel, such as {@code http://host:port/acs/}. */

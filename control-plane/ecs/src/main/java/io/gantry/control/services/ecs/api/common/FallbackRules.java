@@ -8,13 +8,13 @@ import java.util.List;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * The tag by which tasks go to other capacity providers when there is no room with their own. What a strategy may not
- * name, it may not name either.
+ * Validates the tag that sends tasks to other capacity providers when their own are full. It may name only providers
+ * that the strategy could name.
  */
 public final class FallbackRules {
     private FallbackRules() {}
 
-    /** Throws unless what the tags of a request say suits its capacity and its cluster. */
+    /** Throws unless the fallback in a request's tags suits its capacity and its cluster. */
     public static void check(List<Tag> tags, GantryTag.Place place, CapacityChoice capacity, Cluster cluster) {
         List<String> fallback = Preference.of(Tags.checked(tags, place), null).fallback();
         if (fallback.isEmpty()) {

@@ -24,7 +24,7 @@ import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** The tags by which a task becomes a job. */
+/** Validates the tags that make a task a job, and builds the jobs of a RunTask call. */
 public final class JobRules {
     private static final String PROVISIONING_TIMEOUT = "30m";
 
@@ -38,7 +38,7 @@ public final class JobRules {
                 .anyMatch(group -> group.managedScaling().status() == ManagedScalingStatus.ENABLED);
     }
 
-    /** Tags of what is not started by RunTask, to which they would say nothing. */
+    /** Rejects job tags in an operation other than RunTask, where they would have no effect. */
     public static void refused(List<Tag> tags, String operation) {
         tags.forEach(tag -> refuseKey(String.valueOf(tag.key()), operation));
     }
@@ -49,7 +49,7 @@ public final class JobRules {
         }
     }
 
-    /** What jobs of a request ask for; null if its tasks are like any others. */
+    /** The specification of a request's jobs; null if it starts plain tasks. */
     public static Job.@Nullable Ask ask(
             RunTaskRequest request, TaskDefinitionRow definition, Launch launch, boolean scalesOut) {
         var tags = new ArrayList<>(launch.tags());
@@ -74,7 +74,7 @@ public final class JobRules {
     }
 
     /**
-     * Where the tasks of a request would go, and those that have to wait.
+     * The new jobs of a request: those that are placed, and those that have to wait.
      *
      * @param shares how many tasks each provider should serve
      * @param make a task for a place, whose worker may be missing
@@ -102,7 +102,7 @@ public final class JobRules {
         return newcomers;
     }
 
-    /** A place that may be missing still. */
+    /** A job's placement; the worker is null while the job waits. */
     public record Spot(@Nullable WorkerId worker, @Nullable String provider) {
         static Spot of(Place place) {
             return new Spot(place.worker(), place.provider());

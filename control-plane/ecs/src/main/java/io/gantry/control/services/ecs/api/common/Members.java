@@ -8,14 +8,14 @@ import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 
-/** Refuses members of requests that nothing here would act on, so that none is ignored. */
+/** Rejects request members that are not supported, so that none is silently ignored. */
 public final class Members {
 
     private Members() {}
 
     /**
-     * Throws if a member is set that is not among those supported. Values that ask for nothing, such as false or an
-     * empty list, are welcome.
+     * Throws if a member is set that is not among those supported. Empty values, such as false or an empty list, are
+     * accepted.
      *
      * @param path what stands before the member's name in the error, such as {@code overrides.}
      */
@@ -41,7 +41,7 @@ public final class Members {
         return error.apply("'" + member + "' with value '" + value + "' is not supported.");
     }
 
-    /** Whether a value asks for nothing, such as false or a structure without any members. */
+    /** Whether a value is empty, such as false or a structure without any members. */
     public static boolean isNothing(@Nullable Object value) {
         return RequestMembers.isEmpty(value);
     }

@@ -13,9 +13,9 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskDefinitionPlacementConstraint;
 
-/** What requests may say about where tasks go. */
+/** Validates launch types, placement constraints and placement strategies. */
 public final class Placement {
-    /** Launch types that machines of this installation serve. */
+    /** Launch types that container instances of this installation serve. */
     private static final Set<String> LAUNCH_TYPES = Set.of("EC2", "FARGATE", "EXTERNAL");
 
     private static final String DEFAULT_LAUNCH_TYPE = "EC2";
@@ -38,7 +38,7 @@ public final class Placement {
         return given;
     }
 
-    /** What a request says of the machines of its tasks. */
+    /** Validates the placement constraints of a request. */
     public static void checkConstraints(List<PlacementConstraint> constraints) {
         checkCount(constraints.size());
         for (PlacementConstraint constraint : constraints) {
@@ -54,7 +54,7 @@ public final class Placement {
         }
     }
 
-    /** What a definition says of the machines of its tasks: only which ones, as in ECS. */
+    /** Validates the placement constraints of a task definition: only {@code memberOf}, as in ECS. */
     public static void checkOwn(List<TaskDefinitionPlacementConstraint> constraints) {
         if (constraints.size() > MOST_CONSTRAINTS) {
             throw ApiErrors.client("There can be at most 10 placement constraints.");
@@ -68,7 +68,7 @@ public final class Placement {
         }
     }
 
-    /** A task has those of its definition and those of its request. */
+    /** Validates the combined number of constraints of a definition and a request. */
     public static void checkTogether(TaskDefinition definition, List<PlacementConstraint> constraints) {
         checkCount(definition.placementConstraints().size() + constraints.size());
     }
@@ -79,7 +79,7 @@ public final class Placement {
         }
     }
 
-    /** A sentence of the cluster query language. */
+    /** Parses an expression of the cluster query language. */
     public static Query checkExpression(
             String member, @Nullable String expression, Function<String, EcsException> error) {
         if (expression == null || expression.isBlank()) {

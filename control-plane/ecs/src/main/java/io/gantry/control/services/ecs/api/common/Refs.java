@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what a request means: names and full names are interchangeable everywhere. For a single thread. */
+/** Resolves the resources that a request names; names and ARNs are interchangeable everywhere. Not thread-safe. */
 public final class Refs {
-    /** What clusters, services, families and containers may be called. */
+    /** Valid names of clusters, services, families and containers. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,255}");
 
     public static final String DEFAULT_CLUSTER = "default";
@@ -62,7 +62,7 @@ public final class Refs {
         return new ServiceKey(cluster, within(cluster, given, "service"));
     }
 
-    /** Cluster, service and id of what belongs to a service, by its full name. */
+    /** Cluster, service and id of what belongs to a service, from its ARN. */
     public List<String> ofService(String given, String type) {
         List<String> parts = parts(given, type);
         if (parts.size() != 3) {
@@ -102,7 +102,7 @@ public final class Refs {
         return id(cluster, given, "task", "taskId");
     }
 
-    /** As {@link #task}, in the words of ExecuteCommand. */
+    /** As {@link #task}, with the error message of ExecuteCommand. */
     public @Nullable TaskId executed(String cluster, String given) {
         String id = id(cluster, given, "task", "task");
         return TaskId.find(id);
@@ -126,7 +126,7 @@ public final class Refs {
         return id;
     }
 
-    /** Reads {@code family}, {@code family:revision} or the full name of a task definition. */
+    /** Reads {@code family}, {@code family:revision} or the ARN of a task definition. */
     public DefinitionRef definition(String given) {
         return definition(given, "task-definition");
     }
@@ -171,7 +171,7 @@ public final class Refs {
         return row;
     }
 
-    /** How names of these resources begin. Most requests name many of one kind. */
+    /** The ARN prefix of these resources. It is cached, as most requests name many of one type. */
     private String prefix(String type, String cluster) {
         if (!type.equals(lastType) || !cluster.equals(lastCluster)) {
             lastType = type;
@@ -203,7 +203,7 @@ public final class Refs {
         return parts.getLast();
     }
 
-    /** What follows the type of the resource; a name that is not a full one is a single part. */
+    /** The path after an ARN's resource type; a plain name is a single part. */
     public List<String> parts(String given, String type) {
         if (!given.startsWith("arn:")) {
             return List.of(given);

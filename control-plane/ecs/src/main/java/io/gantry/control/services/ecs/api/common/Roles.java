@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 
-/** How requests name roles: by ARN or, within the account, by the name alone. */
+/** Validates the roles in requests, which are ARNs or, within the account, plain names. */
 public final class Roles {
     private static final Pattern ARN = Pattern.compile("arn:aws[a-z-]*:iam::[0-9]{12}:role/[\\w+=,.@/-]{1,512}");
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,64}");

@@ -31,8 +31,8 @@ public final class Sizes {
             @Nullable String given,
             String unit,
             String member,
-            int least,
-            int most,
+            int min,
+            int max,
             Function<String, EcsException> error) {
         if (given == null || given.isEmpty()) {
             return null;
@@ -40,8 +40,8 @@ public final class Sizes {
         BigDecimal amount = amount(given.strip(), unit);
         if (amount == null
                 || amount.stripTrailingZeros().scale() > 0
-                || amount.compareTo(BigDecimal.valueOf(least)) < 0
-                || amount.compareTo(BigDecimal.valueOf(most)) > 0) {
+                || amount.compareTo(BigDecimal.valueOf(min)) < 0
+                || amount.compareTo(BigDecimal.valueOf(max)) > 0) {
             throw error.apply("Invalid '" + member + "' setting for task: '" + given + "'.");
         }
         return Integer.toString(amount.intValueExact());

@@ -23,9 +23,9 @@ public final class Tags {
     public static List<Tag> checked(List<Tag> given, GantryTag.Place place) {
         for (Tag tag : given) {
             checkKey(tag.key());
-            String complaint = GantryTag.complaint(tag, place);
-            if (complaint != null) {
-                throw ApiErrors.invalid(complaint);
+            String violation = GantryTag.complaint(tag, place);
+            if (violation != null) {
+                throw ApiErrors.invalid(violation);
             }
         }
         List<Tag> tags = given.stream()

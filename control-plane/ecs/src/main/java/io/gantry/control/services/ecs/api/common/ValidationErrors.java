@@ -7,7 +7,7 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /**
- * How to complain about the setting of a container, in a definition or in an override of it.
+ * Builds validation errors for a container, in a task definition or in an override.
  *
  * @param path what stands before a member's name, such as {@code containerDefinitions.web.}
  */
@@ -29,20 +29,20 @@ public record ValidationErrors(String container, String path, Function<String, E
         return Members.unsupported(path + member, value, error);
     }
 
-    /** Refuses what nothing would act on, in a structure at {@code member}. */
+    /** Rejects the unsupported members of the structure at {@code member}. */
     public void refuseAllBut(Set<String> supported, @Nullable SdkPojo owner, String member) {
         Members.refuseAllBut(supported, owner, path + member, error);
     }
 
-    public void atLeast(String member, @Nullable Integer value, int least) {
-        if (value != null && value < least) {
-            throw wrong("'" + member + "' must be at least " + least + ".");
+    public void atLeast(String member, @Nullable Integer value, int min) {
+        if (value != null && value < min) {
+            throw wrong("'" + member + "' must be at least " + min + ".");
         }
     }
 
-    public void within(String member, @Nullable Integer value, int least, int most) {
-        if (value != null && (value < least || value > most)) {
-            throw wrong("'" + member + "' must be between " + least + " and " + most + ".");
+    public void within(String member, @Nullable Integer value, int min, int max) {
+        if (value != null && (value < min || value > max)) {
+            throw wrong("'" + member + "' must be between " + min + " and " + max + ".");
         }
     }
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Failure;
 
-/** What the descriptions of all resources have in common. */
+/** Helpers for the descriptions of all resources. */
 public final class Views {
 
     private Views() {}
@@ -14,7 +14,7 @@ public final class Views {
         return millis == 0 ? null : Instant.ofEpochMilli(millis);
     }
 
-    /** What is asked for does not exist. */
+    /** The failure for a resource that does not exist. */
     public static Failure missing(String arn) {
         return Failure.builder().arn(arn).reason("MISSING").build();
     }

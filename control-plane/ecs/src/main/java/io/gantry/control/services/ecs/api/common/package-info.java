@@ -1,4 +1,4 @@
-/** What all ECS operations share: the request, errors, ARNs, references and tags. */
+/** Helpers that all ECS operations share: the request, errors, ARNs, references and tags. */
 @NullMarked
 package io.gantry.control.services.ecs.api.common;
 

@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.ecs.model.ListDaemonDeploymentsResponse;
 public final class DaemonDeployments {
     private final EcsRequest quorum;
 
-    public DaemonDeployments(EcsRequest quorum) {
-        this.quorum = quorum;
+    public DaemonDeployments(EcsRequest log) {
+        this.quorum = log;
     }
 
     /** Those of a daemon that was deleted are listed as long as they are kept. */

@@ -16,15 +16,15 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Daemon task definitions have members of other task definitions only, under the same names, so one is read from the
- * other.
+ * Converts between daemon task definitions and task definitions through JSON, as the members of the former are a subset
+ * of the latter's.
  */
 final class DaemonForms {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private DaemonForms() {}
 
-    /** The same as the registration of a task definition that is none of a daemon. */
+    /** The equivalent request for an ordinary task definition. */
     static RegisterTaskDefinitionRequest plain(RegisterDaemonTaskDefinitionRequest request) {
         var others = request.toBuilder()
                 .pidMode((String) null)
@@ -36,7 +36,7 @@ final class DaemonForms {
                 .build();
     }
 
-    /** What of a task definition a daemon's has; whose namespaces it has is said in other words. */
+    /** The equivalent daemon task definition; the PID and IPC modes have other values there. */
     static DaemonTaskDefinition described(TaskDefinition definition) {
         var others = definition.toBuilder()
                 .pidMode((String) null)

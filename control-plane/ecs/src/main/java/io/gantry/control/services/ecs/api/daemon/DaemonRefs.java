@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out which managed daemon, or which part of one, a request means. */
+/** Resolves the managed daemons, definitions, deployments and revisions that a request names. */
 public final class DaemonRefs {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}");
 
@@ -25,7 +25,7 @@ public final class DaemonRefs {
         this.refs = new Refs(EcsArns.of(state));
     }
 
-    /** Reads {@code family}, {@code family:revision} or the full name of a daemon task definition. */
+    /** Reads {@code family}, {@code family:revision} or the ARN of a daemon task definition. */
     public Refs.DefinitionRef definition(String given) {
         return refs.definition(given, "daemon-task-definition");
     }
@@ -43,9 +43,7 @@ public final class DaemonRefs {
                 : state.managed().definitions().get(TaskDefinitionKey.ofDaemon(meant.family(), revision));
     }
 
-    /**
-     * A daemon, which need not exist: by its full name, or by its plain one if it is in the cluster {@code default}.
-     */
+    /** A daemon, which need not exist: by its ARN, or by its name if it is in the cluster {@code default}. */
     public ServiceKey daemon(String given) {
         List<String> parts = refs.parts(given, "daemon");
         if (parts.size() == 1) {
@@ -73,7 +71,7 @@ public final class DaemonRefs {
         return new ManagedDeployment.Key(ServiceKey.ofDaemon(parts.getFirst(), parts.get(1)), parts.getLast());
     }
 
-    /** Null for what cannot be one. */
+    /** Null if the revision number is invalid. */
     ManagedRevision.@Nullable Key revision(String given) {
         List<String> parts = refs.ofService(given, "daemon-revision");
         if (!NUMBER.matcher(parts.getLast()).matches()) {

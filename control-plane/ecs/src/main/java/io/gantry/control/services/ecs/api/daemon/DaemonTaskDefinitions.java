@@ -38,8 +38,8 @@ public final class DaemonTaskDefinitions {
 
     private final EcsRequest quorum;
 
-    public DaemonTaskDefinitions(EcsRequest quorum) {
-        this.quorum = quorum;
+    public DaemonTaskDefinitions(EcsRequest log) {
+        this.quorum = log;
     }
 
     public RegisterDaemonTaskDefinitionResponse register(RegisterDaemonTaskDefinitionRequest request) {

@@ -50,17 +50,20 @@ final class DaemonView {
                 .daemonArn(names.daemon(key))
                 .clusterArn(names.cluster(key.cluster()))
                 .status(daemon.status().name())
-                .currentRevisions(
-                        Stream.concat(Stream.of(daemon.target()), tasks.stream().map(Task::deployment))
-                                .distinct()
-                                .map(number -> state.managed().revision(key, number))
-                                .filter(Objects::nonNull)
-                                .map(revision -> detail(revision, tasks))
-                                .toList())
+                .currentRevisions(currentRevisions(daemon, tasks))
                 .deploymentArn(names.daemonDeployment(key, daemon.latest()))
                 .createdAt(Views.time(daemon.createdAtMillis()))
                 .updatedAt(Views.time(daemon.updatedAtMillis()))
                 .build();
+    }
+
+    private List<DaemonRevisionDetail> currentRevisions(ManagedDaemon daemon, List<Task> tasks) {
+        return Stream.concat(Stream.of(daemon.target()), tasks.stream().map(Task::deployment))
+                .distinct()
+                .map(number -> state.managed().revision(daemon.key(), number))
+                .filter(Objects::nonNull)
+                .map(revision -> detail(revision, tasks))
+                .toList();
     }
 
     private List<Task> running(ServiceKey daemon) {
@@ -152,7 +155,7 @@ final class DaemonView {
                         .build();
     }
 
-    /** As each machine has one task, machines are counted by tasks. */
+    /** Counts container instances by tasks, as each has one. */
     private @Nullable DaemonDeploymentRevisionDetail instances(ServiceKey key, long number, List<Task> running) {
         ManagedRevision revision = state.managed().revision(key, number);
         if (revision == null) {
@@ -164,12 +167,16 @@ final class DaemonView {
                 .totalRunningInstanceCount(own.size())
                 .totalDrainingInstanceCount(draining(own))
                 .capacityProviders(revision.providers().stream()
-                        .map(name -> DaemonDeploymentCapacityProvider.builder()
-                                .arn(names.capacityProvider(name))
-                                .runningInstanceCount(of(name, own).size())
-                                .drainingInstanceCount(draining(of(name, own)))
-                                .build())
+                        .map(name -> providerInstances(name, of(name, own)))
                         .toList())
+                .build();
+    }
+
+    private DaemonDeploymentCapacityProvider providerInstances(String name, List<Task> tasks) {
+        return DaemonDeploymentCapacityProvider.builder()
+                .arn(names.capacityProvider(name))
+                .runningInstanceCount(tasks.size())
+                .drainingInstanceCount(draining(tasks))
                 .build();
     }
 
@@ -205,16 +212,17 @@ final class DaemonView {
                 .daemonArn(names.daemon(key))
                 .daemonTaskDefinitionArn(names.taskDefinition(revision.definition()))
                 .createdAt(Views.time(revision.createdAtMillis()))
-                .containerImages(
-                        definition == null
-                                ? List.of()
-                                : definition.definition().containerDefinitions().stream()
-                                        .map(each -> image(each, revision))
-                                        .toList())
+                .containerImages(definition == null ? List.of() : images(definition, revision))
                 .propagateTags(revision.propagatesTags() ? DaemonPropagateTags.DAEMON : DaemonPropagateTags.NONE)
                 .enableECSManagedTags(revision.managedTags())
                 .enableExecuteCommand(revision.executeCommand())
                 .build();
+    }
+
+    private static List<DaemonContainerImage> images(TaskDefinitionRow row, ManagedRevision revision) {
+        return row.definition().containerDefinitions().stream()
+                .map(each -> image(each, revision))
+                .toList();
     }
 
     private static DaemonContainerImage image(ContainerDefinition container, ManagedRevision revision) {

@@ -42,9 +42,9 @@ public final class Daemons {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public Daemons(ApiContext context, EcsRequest quorum) {
+    public Daemons(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     public CreateDaemonResponse create(CreateDaemonRequest request) {
@@ -55,19 +55,17 @@ public final class Daemons {
         ClusterState state = quorum.fresh();
         Cluster cluster = new Refs(EcsArns.of(state)).cluster(state, request.clusterArn());
         ServiceKey key = ServiceKey.ofDaemon(cluster.name(), request.daemonName());
+        var given = new ManagedDaemonRules.Given(
+                request.daemonTaskDefinitionArn(),
+                request.capacityProviderArns(),
+                request.propagateTags(),
+                request.enableECSManagedTags(),
+                request.enableExecuteCommand(),
+                request.critical(),
+                request.deploymentConfiguration());
         quorum.accept(new DaemonCommand.CreateDaemon(
                 key,
-                ManagedDaemonRules.spec(
-                        state,
-                        cluster,
-                        new ManagedDaemonRules.Given(
-                                request.daemonTaskDefinitionArn(),
-                                request.capacityProviderArns(),
-                                request.propagateTags(),
-                                request.enableECSManagedTags(),
-                                request.enableExecuteCommand(),
-                                request.critical(),
-                                request.deploymentConfiguration())),
+                ManagedDaemonRules.spec(state, cluster, given),
                 Tags.checked(request.tags(), GantryTag.Place.DAEMON),
                 context.ids().deployment(),
                 Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), LONGEST_TOKEN),
@@ -98,19 +96,17 @@ public final class Daemons {
             throw ApiErrors.daemonNotActive("The specified daemon isn't active.");
         }
         Cluster cluster = new Refs(EcsArns.of(state)).cluster(state, key.cluster());
+        var given = new ManagedDaemonRules.Given(
+                request.daemonTaskDefinitionArn(),
+                request.capacityProviderArns(),
+                request.propagateTags(),
+                request.enableECSManagedTags(),
+                request.enableExecuteCommand(),
+                request.critical(),
+                request.deploymentConfiguration());
         quorum.accept(new DaemonCommand.UpdateDaemon(
                 key,
-                ManagedDaemonRules.spec(
-                        state,
-                        cluster,
-                        new ManagedDaemonRules.Given(
-                                request.daemonTaskDefinitionArn(),
-                                request.capacityProviderArns(),
-                                request.propagateTags(),
-                                request.enableECSManagedTags(),
-                                request.enableExecuteCommand(),
-                                request.critical(),
-                                request.deploymentConfiguration())),
+                ManagedDaemonRules.spec(state, cluster, given),
                 context.ids().deployment()));
         ManagedDaemon daemon = row(key);
         EcsArns names = EcsArns.of(quorum.state());

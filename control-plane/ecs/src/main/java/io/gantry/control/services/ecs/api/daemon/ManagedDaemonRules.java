@@ -17,11 +17,11 @@ import software.amazon.awssdk.services.ecs.model.DaemonDeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DaemonPropagateTags;
 
 /**
- * What a managed daemon may be configured to.
+ * Validates the configuration of a managed daemon.
  *
- * <p>ECS knows managed daemons for providers of Managed Instances only. Here any capacity provider that the cluster has
- * will do: one that users made, or FARGATE or FARGATE_SPOT, whose machines are those that serve such tasks. As in
- * capacity provider strategies the two kinds do not mix.
+ * <p>ECS supports managed daemons only for providers of Managed Instances. Here any capacity provider of the cluster is
+ * accepted: one that a user created, or FARGATE or FARGATE_SPOT, whose container instances are those that serve such
+ * tasks. As in capacity provider strategies, the two kinds do not mix.
  */
 final class ManagedDaemonRules {
     private static final int MOST_BAKE_MINUTES = 1_440;
@@ -29,7 +29,7 @@ final class ManagedDaemonRules {
 
     private ManagedDaemonRules() {}
 
-    /** What both CreateDaemon and UpdateDaemon say; what they leave out has its default. */
+    /** The members that CreateDaemon and UpdateDaemon share; omitted ones get their defaults. */
     record Given(
             String definition,
             List<String> providers,

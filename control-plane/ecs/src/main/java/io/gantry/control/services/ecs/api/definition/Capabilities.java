@@ -28,14 +28,14 @@ import software.amazon.awssdk.services.ecs.model.Secret;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * What agents must be able to do for a task, as the attributes by which they say so. Which members of a definition ask
- * for which attribute was gathered from what ECS answers and documents.
+ * Derives the capability attributes that an agent needs to run a task definition. The mapping from members to
+ * attributes follows ECS's responses and documentation.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task_definition_parameters.html">Task
  *     definition parameters, which name versions of Docker's interface</a>
  */
 public final class Capabilities {
-    /** An image of this name stands for the machine itself: the command runs as its process. */
+    /** An image of this name stands for the host itself: the command runs as its process. */
     static final String HOST_IMAGE = ImageReference.HOST;
 
     private static final String PROCESS_ENGINE = "gantry.capability.process-engine";
@@ -49,8 +49,8 @@ public final class Capabilities {
     private static final String DEFAULT_VOLUME_DRIVER = "local";
 
     /**
-     * Told, but not asked of machines, as are the versions of Docker's interface: one without a container runtime must
-     * be able to receive any task, to fail it with an error that says so; and credentials are not vended by agents.
+     * Shown in descriptions but not required for placement, like the Docker API versions: a worker without a container
+     * engine must be able to receive any task, to fail it with a clear error; and agents do not vend credentials.
      */
     private static final Set<String> TOLD_ONLY = Set.of(
             AMAZON + "task-iam-role",
@@ -85,7 +85,7 @@ public final class Capabilities {
         this.definition = definition;
     }
 
-    /** What a description of the definition shows. */
+    /** The {@code requiresAttributes} of the definition. */
     public static List<String> required(TaskDefinition definition) {
         var capabilities = new Capabilities(definition);
         capabilities.task();
@@ -93,7 +93,7 @@ public final class Capabilities {
         return List.copyOf(capabilities.names);
     }
 
-    /** What a machine must have for its task to be placed there. */
+    /** The attributes that a container instance needs to get a task of the definition. */
     public static List<String> forPlacement(TaskDefinition definition) {
         var names = new ArrayList<>(required(definition));
         names.removeIf(name -> name.startsWith(REMOTE_API) || TOLD_ONLY.contains(name));

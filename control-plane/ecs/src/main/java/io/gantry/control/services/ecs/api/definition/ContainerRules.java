@@ -17,9 +17,9 @@ import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RepositoryCredentials;
 
-/** What may be a container of a task definition, and the values that ECS fills in. */
+/** Validates a container definition, and fills in ECS's defaults. */
 final class ContainerRules {
-    /** Less than this is refused by the container runtime. */
+    /** The container engine rejects less. */
     static final int LEAST_MEMORY_MIB = 6;
 
     private static final int LONGEST_IMAGE = 255;
@@ -60,7 +60,7 @@ final class ContainerRules {
         }
     }
 
-    /** The container with what was left out. */
+    /** Validates the container, and returns it with defaults. */
     ContainerDefinition check() {
         Members.reject(container, complaints.path(), complaints.error(), "credentialSpecs");
         image();
@@ -197,12 +197,12 @@ final class ContainerRules {
                 .build();
     }
 
-    private int within(String member, @Nullable Integer value, int least, int most, int standard) {
+    private int within(String member, @Nullable Integer value, int min, int max, int standard) {
         if (value == null) {
             return standard;
         }
-        if (value < least || value > most) {
-            throw wrong("The " + member + " of a health check must be between " + least + " and " + most + ".");
+        if (value < min || value > max) {
+            throw wrong("The " + member + " of a health check must be between " + min + " and " + max + ".");
         }
         return value;
     }

@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerDependency;
 import software.amazon.awssdk.services.ecs.model.VolumeFrom;
 
-/** What containers of one task may have to do with each other. */
+/** Validates the dependencies, links and shared volumes between the containers of a task. */
 final class DependencyRules {
     private final Map<String, ContainerDefinition> containers = new HashMap<>();
     private final Set<String> sound = new HashSet<>();

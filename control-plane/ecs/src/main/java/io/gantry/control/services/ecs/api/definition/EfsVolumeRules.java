@@ -16,7 +16,7 @@ final class EfsVolumeRules {
 
     private EfsVolumeRules() {}
 
-    /** What is wrong with a volume, or null. */
+    /** The validation error of a volume, or null. */
     static @Nullable String violation(Volume volume) {
         EFSVolumeConfiguration efs = volume.efsVolumeConfiguration();
         if (efs == null) {

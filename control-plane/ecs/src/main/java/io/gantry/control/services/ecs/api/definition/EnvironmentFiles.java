@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.ecs.model.EnvironmentFile;
 
-/**
- * Files that hold environment variables: objects of S3, and, beyond what ECS has, files of the machine that the task
- * runs on.
- */
+/** Validates environment files: S3 objects or, beyond ECS, files on the task's container instance. */
 final class EnvironmentFiles {
     private static final int MOST = 10;
     private static final Pattern OBJECT =
@@ -17,13 +14,13 @@ final class EnvironmentFiles {
 
     private EnvironmentFiles() {}
 
-    static void check(List<EnvironmentFile> files, ValidationErrors complaints) {
+    static void check(List<EnvironmentFile> files, ValidationErrors errors) {
         if (files.size() > MOST) {
-            throw complaints.wrong("There can be at most 10 environment files.");
+            throw errors.wrong("There can be at most 10 environment files.");
         }
         for (EnvironmentFile file : files) {
             if (!isLocal(file) && !OBJECT.matcher(file.value()).matches()) {
-                throw complaints.wrong("An environment file must be the ARN of an S3 object with the extension"
+                throw errors.wrong("An environment file must be the ARN of an S3 object with the extension"
                         + " .env, or a file:// URL or absolute path on the container"
                         + " instance: '"
                         + file.value()
@@ -32,7 +29,7 @@ final class EnvironmentFiles {
         }
     }
 
-    /** Whether it is a file of the machine. */
+    /** Whether it is a file on the container instance. */
     static boolean isLocal(EnvironmentFile file) {
         return LOCAL.matcher(file.value()).matches();
     }

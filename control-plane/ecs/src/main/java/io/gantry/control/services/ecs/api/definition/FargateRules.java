@@ -15,10 +15,10 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 import software.amazon.awssdk.services.ecs.model.EphemeralStorage;
 import software.amazon.awssdk.services.ecs.model.LinuxParameters;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * What a definition may say if its tasks are to run on Fargate. Unlike in ECS its network mode may also be
- * {@code bridge} or {@code none}.
+ * Validates a task definition for Fargate. Unlike in ECS, its network mode may also be {@code bridge} or {@code none}.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/fargate-tasks-services.html">Task
  *     definition differences for Fargate</a>
@@ -62,19 +62,19 @@ public final class FargateRules {
         return sizes;
     }
 
-    /** Throws the first thing that keeps tasks of a definition from Fargate. */
+    /** Throws for the first violation of Fargate's rules. */
     static void check(TaskDefinition definition, Function<String, EcsException> error) {
-        String complaint = complaint(definition);
-        if (complaint != null) {
-            throw error.apply(complaint);
+        String violation = complaint(definition);
+        if (violation != null) {
+            throw error.apply(violation);
         }
     }
 
     /** Throws unless the task has one of Fargate's sizes. */
     public static void checkSize(TaskDefinition definition, Function<String, EcsException> error) {
-        String complaint = size(definition);
-        if (complaint != null) {
-            throw error.apply(complaint);
+        String violation = size(definition);
+        if (violation != null) {
+            throw error.apply(violation);
         }
     }
 
@@ -107,16 +107,19 @@ public final class FargateRules {
             return "Fargate does not support 'ipcMode'.";
         }
         return Stream.concat(
-                        definition.volumes().stream()
-                                .map(volume -> volume.dockerVolumeConfiguration() != null
-                                        ? volumes("dockerVolumeConfiguration")
-                                        : volume.host() != null && volume.host().sourcePath() != null
-                                                ? volumes("host.sourcePath")
-                                                : ""),
+                        definition.volumes().stream().map(FargateRules::volumeViolation),
                         definition.containerDefinitions().stream().map(FargateRules::container))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** The validation error of a volume; empty for none. */
+    private static String volumeViolation(Volume volume) {
+        if (volume.dockerVolumeConfiguration() != null) {
+            return volumes("dockerVolumeConfiguration");
+        }
+        return volume.host() != null && volume.host().sourcePath() != null ? volumes("host.sourcePath") : "";
     }
 
     private static @Nullable String size(TaskDefinition definition) {
@@ -138,7 +141,7 @@ public final class FargateRules {
         return "Fargate does not support '" + member + "' of volumes.";
     }
 
-    /** What is wrong with a container; empty for nothing. */
+    /** The validation error of a container; empty for none. */
     private static String container(ContainerDefinition container) {
         if (Boolean.TRUE.equals(container.privileged())) {
             return unsupported("privileged", container);
@@ -170,8 +173,8 @@ public final class FargateRules {
         return parameter == null ? "" : unsupported("linuxParameters." + parameter, container);
     }
 
-    private static boolean isBeyond(@Nullable Integer seconds, int least) {
-        return seconds != null && (seconds < least || seconds > LONGEST_TIMEOUT_SECONDS);
+    private static boolean isBeyond(@Nullable Integer seconds, int min) {
+        return seconds != null && (seconds < min || seconds > LONGEST_TIMEOUT_SECONDS);
     }
 
     private static String unsupported(String member, ContainerDefinition container) {

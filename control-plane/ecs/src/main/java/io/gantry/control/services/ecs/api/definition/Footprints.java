@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 
-/** What a task takes of a machine, computed from its definition. */
+/** Computes the resources, ports and attributes that a task needs on a container instance. */
 public final class Footprints {
 
     private Footprints() {}
@@ -97,7 +97,7 @@ public final class Footprints {
         return definition.networkMode() == NetworkMode.AWSVPC ? List.of() : ports;
     }
 
-    /** What containers set aside must fit into the task that they are part of. */
+    /** Validates that the containers' reservations fit into the task's size. */
     static void checkSizes(TaskDefinition definition, TaskOverride overrides, Function<String, EcsException> error) {
         TaskDefinition task = Overridden.definition(definition, overrides);
         long cpu = 0;

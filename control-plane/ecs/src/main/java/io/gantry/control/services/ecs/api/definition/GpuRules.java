@@ -7,27 +7,27 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.services.ecs.model.ResourceRequirement;
 import software.amazon.awssdk.services.ecs.model.ResourceType;
 
-/** What a container may ask of a machine's devices: a number of GPUs of its own. */
+/** Validates a container's resource requirements; only a number of dedicated GPUs is supported. */
 final class GpuRules {
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,3}");
 
     private GpuRules() {}
 
-    static void check(List<ResourceRequirement> requirements, ValidationErrors complaints) {
+    static void check(List<ResourceRequirement> requirements, ValidationErrors errors) {
         for (ResourceRequirement requirement : requirements) {
             if (requirement.type() != ResourceType.GPU) {
-                throw complaints.unsupported("resourceRequirements.type", requirement.typeAsString());
+                throw errors.unsupported("resourceRequirements.type", requirement.typeAsString());
             }
-            complaints.refuseAllBut(Set.of("type", "value"), requirement, "resourceRequirements.");
+            errors.refuseAllBut(Set.of("type", "value"), requirement, "resourceRequirements.");
             if (!NUMBER.matcher(requirement.value()).matches()) {
-                throw complaints.wrong("The value of the resource requirement GPU must be a number greater than"
+                throw errors.wrong("The value of the resource requirement GPU must be a number greater than"
                         + " 0: '"
                         + requirement.value()
                         + "'.");
             }
         }
         if (requirements.size() > 1) {
-            throw complaints.wrong("The resource requirement GPU can be given once only.");
+            throw errors.wrong("The resource requirement GPU can be given once only.");
         }
     }
 }

@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.ecs.model.SystemControl;
 import software.amazon.awssdk.services.ecs.model.Tmpfs;
 import software.amazon.awssdk.services.ecs.model.Ulimit;
 
-/** What a container may ask of the kernel. */
+/** Validates a container's Linux parameters, ulimits, sysctls and security options. */
 final class LinuxRules {
     private static final int UNLIMITED = -1;
 
@@ -52,10 +52,10 @@ final class LinuxRules {
     private final RegisterTaskDefinitionRequest task;
     private final ValidationErrors complaints;
 
-    LinuxRules(ContainerDefinition container, RegisterTaskDefinitionRequest task, ValidationErrors complaints) {
+    LinuxRules(ContainerDefinition container, RegisterTaskDefinitionRequest task, ValidationErrors errors) {
         this.container = container;
         this.task = task;
-        this.complaints = complaints;
+        this.complaints = errors;
     }
 
     void check() {
@@ -80,7 +80,7 @@ final class LinuxRules {
         }
     }
 
-    /** Settings of a namespace can only be made where the container does not use the machine's. */
+    /** Rejects a sysctl of a namespace that the container shares with the host. */
     private void control(SystemControl control) {
         String name = control.namespace();
         boolean network = name != null && name.matches("net\\.[A-Za-z0-9_./-]+");

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 
 /**
- * Where the container engine may send what a container writes. As in ECS, a driver takes only the options that it
- * knows, so that mistakes are found before a task is started.
+ * Validates a container's log configuration. As in ECS, a driver accepts only the options that it knows, so that
+ * mistakes are found before a task starts.
  *
  * @see <a href="https://docs.docker.com/engine/logging/configure/">Docker's logging drivers</a>
  */
@@ -83,7 +83,7 @@ final class LogRules {
 
     private LogRules() {}
 
-    static void check(@Nullable LogConfiguration logging, ValidationErrors complaints) {
+    static void check(@Nullable LogConfiguration logging, ValidationErrors errors) {
         if (logging == null) {
             return;
         }
@@ -94,18 +94,18 @@ final class LogRules {
         }
         Set<String> known = OPTIONS.get(driver);
         if (known == null) {
-            throw complaints.unsupported("logConfiguration.logDriver", driver);
+            throw errors.unsupported("logConfiguration.logDriver", driver);
         }
         var given = new TreeSet<>(logging.options().keySet());
         logging.secretOptions().forEach(option -> given.add(option.name()));
-        var strange = new TreeSet<>(given);
+        var unknown = new TreeSet<>(given);
         boolean awslogs = driver.equals(AwsLogsOptions.DRIVER);
         if (!awslogs) {
-            strange.removeAll(ALL);
+            unknown.removeAll(ALL);
         }
-        strange.removeAll(known);
-        if (!strange.isEmpty()) {
-            throw ApiErrors.client("Log driver " + driver + " disallows options: " + String.join(", ", strange));
+        unknown.removeAll(known);
+        if (!unknown.isEmpty()) {
+            throw ApiErrors.client("Log driver " + driver + " disallows options: " + String.join(", ", unknown));
         }
         var missing = new TreeSet<>(REQUIRED.getOrDefault(driver, Set.of()));
         missing.removeAll(given);

@@ -10,7 +10,7 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.HostEntry;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 
-/** What a container is called on the network, and how it finds the names of others. */
+/** Validates a container's host name, DNS settings and extra hosts. */
 final class NameRules {
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}");
     private static final String DOMAIN = "^[a-zA-Z0-9-.]{0,253}[a-zA-Z0-9]$";
@@ -18,12 +18,12 @@ final class NameRules {
     private static final Pattern IPV4 =
             Pattern.compile("(25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
 
-    /** Stands for the machine's own address, in Docker's words. */
+    /** Docker's alias for the host's address. */
     private static final String GATEWAY = "host-gateway";
 
     private NameRules() {}
 
-    static void check(ContainerDefinition container, @Nullable NetworkMode mode, ValidationErrors complaints) {
+    static void check(ContainerDefinition container, @Nullable NetworkMode mode, ValidationErrors errors) {
         if (mode == NetworkMode.AWSVPC) {
             rejectInAwsvpc(container.hostname(), "hostname is");
             rejectInAwsvpc(container.extraHosts(), "Extra hosts are");
@@ -33,11 +33,11 @@ final class NameRules {
         }
         String hostname = container.hostname();
         if (hostname != null && !hostname.isEmpty() && !HOST.matcher(hostname).matches()) {
-            throw complaints.wrong("'hostname' contains invalid characters: '" + hostname + "'.");
+            throw errors.wrong("'hostname' contains invalid characters: '" + hostname + "'.");
         }
         for (String server : container.dnsServers()) {
             if (!isAddress(server)) {
-                throw complaints.wrong("DNS server '" + server + "' is not an IP address.");
+                throw errors.wrong("DNS server '" + server + "' is not an IP address.");
             }
         }
         for (String domain : container.dnsSearchDomains()) {
@@ -51,7 +51,7 @@ final class NameRules {
         for (HostEntry entry : container.extraHosts()) {
             if (!HOST.matcher(entry.hostname()).matches()
                     || !(isAddress(entry.ipAddress()) || entry.ipAddress().equals(GATEWAY))) {
-                throw complaints.wrong("'extraHosts' must have host names and IP addresses: '"
+                throw errors.wrong("'extraHosts' must have host names and IP addresses: '"
                         + entry.hostname()
                         + "', '"
                         + entry.ipAddress()

@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
-/** What a request may change of the task definition that it starts tasks from. */
+/** Validates the overrides of RunTask and StartTask against the task definition. */
 public final class Overrides {
     private static final int MOST_BYTES = 8_192;
 
@@ -47,18 +47,22 @@ public final class Overrides {
         return checked;
     }
 
-    /** Without what says nothing: Terraform sends 0 and empty texts where its user is silent. */
+    /** Drops the zeros and empty strings that Terraform sends for unset members. */
     private static TaskOverride said(TaskOverride given) {
         return given.toBuilder()
                 .taskRoleArn(Roles.given(given.taskRoleArn()))
                 .executionRoleArn(Roles.given(given.executionRoleArn()))
                 .containerOverrides(given.containerOverrides().stream()
-                        .map(each -> each.toBuilder()
-                                .cpu(number(each.cpu()))
-                                .memory(number(each.memory()))
-                                .memoryReservation(number(each.memoryReservation()))
-                                .build())
+                        .map(Overrides::withoutZeros)
                         .toList())
+                .build();
+    }
+
+    private static ContainerOverride withoutZeros(ContainerOverride given) {
+        return given.toBuilder()
+                .cpu(number(given.cpu()))
+                .memory(number(given.memory()))
+                .memoryReservation(number(given.memoryReservation()))
                 .build();
     }
 
@@ -76,21 +80,21 @@ public final class Overrides {
             throw ApiErrors.invalid(
                     "Override for container named " + change.name() + " is not a container in the TaskDefinition.");
         }
-        ValidationErrors complaints = ValidationErrors.ofOverride(change.name());
-        complaints.atLeast("cpu", change.cpu(), 0);
-        complaints.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
-        complaints.atLeast("memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
+        ValidationErrors errors = ValidationErrors.ofOverride(change.name());
+        errors.atLeast("cpu", change.cpu(), 0);
+        errors.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
+        errors.atLeast("memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
         ContainerDefinition merged = Overridden.container(container, change);
         if (merged.memory() != null
                 && merged.memoryReservation() != null
                 && merged.memoryReservation() > merged.memory()) {
-            throw complaints.wrong("'memoryReservation' must not be greater than 'memory'.");
+            throw errors.wrong("'memoryReservation' must not be greater than 'memory'.");
         }
-        EnvironmentFiles.check(change.environmentFiles(), complaints);
-        GpuRules.check(change.resourceRequirements(), complaints);
+        EnvironmentFiles.check(change.environmentFiles(), errors);
+        GpuRules.check(change.resourceRequirements(), errors);
         for (KeyValuePair variable : change.environment()) {
             if (variable.name() == null || variable.name().isEmpty()) {
-                throw complaints.wrong("The name of an environment variable must not be null or empty.");
+                throw errors.wrong("The name of an environment variable must not be null or empty.");
             }
         }
     }

@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 
 /**
- * Which ports of a container show on its machine.
+ * Validates a container's port mappings, and fills in defaults.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_PortMapping.html">PortMapping</a>
  */
@@ -32,12 +32,12 @@ final class PortRules {
     private final Set<String> names = new HashSet<>();
     private int ranges;
 
-    PortRules(ValidationErrors complaints, @Nullable String networkMode) {
-        this.complaints = complaints;
+    PortRules(ValidationErrors errors, @Nullable String networkMode) {
+        this.complaints = errors;
         this.networkMode = networkMode;
     }
 
-    /** The mappings with what was left out. */
+    /** Validates the mappings, and returns them with defaults. */
     List<PortMapping> check(List<PortMapping> mappings) {
         if ("none".equals(networkMode) && !mappings.isEmpty()) {
             throw ApiErrors.client("Port mappings are not supported when networkMode=none.");
@@ -67,9 +67,9 @@ final class PortRules {
         single.set(offset(mapping) + mapping.containerPort());
     }
 
-    private void within(String member, @Nullable Integer port, int least) {
-        if (port == null || port < least || port > LARGEST_PORT) {
-            throw complaints.wrong("'" + member + "' must be between " + least + " and " + LARGEST_PORT + ".");
+    private void within(String member, @Nullable Integer port, int min) {
+        if (port == null || port < min || port > LARGEST_PORT) {
+            throw complaints.wrong("'" + member + "' must be between " + min + " and " + LARGEST_PORT + ".");
         }
     }
 

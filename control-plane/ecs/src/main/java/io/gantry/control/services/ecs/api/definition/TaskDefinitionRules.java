@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * What may be registered as a task definition, and what ECS makes of it: values that were left out are filled in as ECS
- * fills them, since tools compare what they get with what they sent.
+ * Validates a task definition and fills in the same defaults as ECS, since tools compare the response with what they
+ * sent.
  */
 public final class TaskDefinitionRules {
     private static final int MOST_CONTAINERS = 10;
@@ -42,7 +42,7 @@ public final class TaskDefinitionRules {
         this.request = request;
     }
 
-    /** Throws an error that names what is wrong, in the words of ECS where they are known. */
+    /** Validates a request, with ECS's error messages where they are known. */
     public static Checked check(RegisterTaskDefinitionRequest request) {
         List<ContainerDefinition> containers = request.containerDefinitions().stream()
                 .map(PortRules::withProtocols)

@@ -57,8 +57,8 @@ public final class TaskDefinitions {
 
     private final EcsRequest quorum;
 
-    public TaskDefinitions(EcsRequest quorum) {
-        this.quorum = quorum;
+    public TaskDefinitions(EcsRequest log) {
+        this.quorum = log;
     }
 
     public RegisterTaskDefinitionResponse register(RegisterTaskDefinitionRequest request) {

@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.ecs.model.Scope;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * The volumes that the containers of a task may share: each is a directory of the machine or a volume of the container
- * engine.
+ * Validates the volumes of a task definition: host directories, volumes of the container engine, EFS volumes and those
+ * configured at launch.
  */
 final class VolumeRules {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}");
@@ -89,7 +89,7 @@ final class VolumeRules {
         return ApiErrors.client("Invalid setting for volume '" + volume + "'. " + what);
     }
 
-    /** A volume without any source is one that the container runtime keeps. */
+    /** A volume without any source is one that the container engine keeps. */
     static Volume normal(Volume volume) {
         if (Boolean.TRUE.equals(volume.configuredAtLaunch())) {
             return volume;

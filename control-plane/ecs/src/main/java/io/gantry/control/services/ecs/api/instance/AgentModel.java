@@ -14,7 +14,7 @@ import software.amazon.awssdk.core.traits.LocationTrait;
 import software.amazon.awssdk.core.traits.Trait;
 import software.amazon.awssdk.utils.builder.Buildable;
 
-/** What agents send beyond the public model of ECS. */
+/** Request members that agents send beyond the public model of ECS. */
 public final class AgentModel {
 
     private AgentModel() {}

@@ -11,15 +11,12 @@ import software.amazon.awssdk.services.ecs.model.NoUpdateAvailableException;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentResponse;
 
-/**
- * Updates of agents. Agents are installed and replaced with the machines that they run on, so there is never a newer
- * one to be had from here.
- */
+/** Serves UpdateContainerAgent. Agents are installed and upgraded on their hosts, so no update is ever available. */
 public final class AgentUpdates {
     private final EcsRequest quorum;
 
-    public AgentUpdates(EcsRequest quorum) {
-        this.quorum = quorum;
+    public AgentUpdates(EcsRequest log) {
+        this.quorum = log;
     }
 
     public UpdateContainerAgentResponse update(UpdateContainerAgentRequest request) {

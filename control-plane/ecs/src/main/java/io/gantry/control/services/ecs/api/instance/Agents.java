@@ -35,8 +35,8 @@ import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeRequest;
 import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeResponse;
 
 /**
- * The operations that only agents call. Whatever they report is acknowledged once it is committed, also if nobody knows
- * the task any more: an agent that is refused tries again for ever, and holds back everything that happened later.
+ * The operations that only agents call. A report is acknowledged once it is committed, even if its task is unknown: an
+ * agent retries a rejected report for ever, and holds back all later ones.
  */
 public final class Agents {
     private static final String ACKNOWLEDGED = "ACK";
@@ -46,9 +46,9 @@ public final class Agents {
     private final EcsRequest quorum;
     private final Caller caller;
 
-    public Agents(ApiContext context, EcsRequest quorum, Caller caller) {
+    public Agents(ApiContext context, EcsRequest log, Caller caller) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
         this.caller = caller;
     }
 
@@ -69,22 +69,25 @@ public final class Agents {
     public SubmitTaskStateChangeResponse task(SubmitTaskStateChangeRequest request) {
         TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null) {
-            quorum.await(observations(request.task(), task)
-                    .report(new Observation(
-                            task,
-                            status(request.status()),
-                            reason(request.reason()),
-                            request.containers().stream()
-                                    .filter(each -> each.containerName() != null)
-                                    .map(Agents::seen)
-                                    .toList(),
-                            millis(request.pullStartedAt()),
-                            millis(request.pullStoppedAt()),
-                            millis(request.executionStoppedAt()))));
+            quorum.await(observations(request.task(), task).report(observation(task, request)));
         }
         return SubmitTaskStateChangeResponse.builder()
                 .acknowledgment(ACKNOWLEDGED)
                 .build();
+    }
+
+    private static Observation observation(TaskId task, SubmitTaskStateChangeRequest request) {
+        return new Observation(
+                task,
+                status(request.status()),
+                reason(request.reason()),
+                request.containers().stream()
+                        .filter(each -> each.containerName() != null)
+                        .map(Agents::seen)
+                        .toList(),
+                millis(request.pullStartedAt()),
+                millis(request.pullStoppedAt()),
+                millis(request.executionStoppedAt()));
     }
 
     /** A report for a cluster of another account or region concerns none of the caller's tasks. */
@@ -167,23 +170,23 @@ public final class Agents {
         return TaskId.find(id);
     }
 
-    /** What comes before RUNNING has several names among agents, all of which mean pending. */
-    private static @Nullable Status status(@Nullable String told) {
-        if (told == null || told.isEmpty()) {
+    /** Agents have several names for the states before RUNNING; all map to PENDING. */
+    private static @Nullable Status status(@Nullable String reported) {
+        if (reported == null || reported.isEmpty()) {
             return null;
         }
-        return switch (told.toUpperCase(Locale.ROOT)) {
+        return switch (reported.toUpperCase(Locale.ROOT)) {
             case "RUNNING" -> Status.RUNNING;
             case "STOPPED" -> Status.STOPPED;
             default -> Status.PENDING;
         };
     }
 
-    private static @Nullable String reason(@Nullable String told) {
-        if (told == null || told.isEmpty()) {
+    private static @Nullable String reason(@Nullable String reported) {
+        if (reported == null || reported.isEmpty()) {
             return null;
         }
-        return Reasons.truncate(told, LONGEST_REASON);
+        return Reasons.truncate(reported, LONGEST_REASON);
     }
 
     private static long millis(@Nullable Instant time) {

@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.ecs.model.PutAttributesRequest;
 import software.amazon.awssdk.services.ecs.model.PutAttributesResponse;
 
 /**
- * The operations on attributes of container instances. Users set and delete their own; those by which machines say what
- * they are and can are theirs alone, so that no task is placed on a false promise.
+ * The operations on attributes of container instances. Users set and delete custom attributes; only agents set the
+ * built-in and capability attributes, so that placement can rely on them.
  */
 public final class Attributes {
     private static final int PAGE = 100;
@@ -41,8 +41,8 @@ public final class Attributes {
 
     private final EcsRequest quorum;
 
-    public Attributes(EcsRequest quorum) {
-        this.quorum = quorum;
+    public Attributes(EcsRequest log) {
+        this.quorum = log;
     }
 
     public PutAttributesResponse put(PutAttributesRequest request) {
@@ -66,7 +66,7 @@ public final class Attributes {
                 .build();
     }
 
-    /** Answers which of them were there. */
+    /** Returns the attributes that existed. */
     public DeleteAttributesResponse delete(DeleteAttributesRequest request) {
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
@@ -191,7 +191,7 @@ public final class Attributes {
         return all.entrySet().stream().map(each -> new NamedAttribute(worker.id(), each.getKey(), each.getValue()));
     }
 
-    /** Where a page has ended. */
+    /** The cursor of a page. */
     private record Position(WorkerId worker, String name) {
         static Position parse(String text) {
             int slash = text.indexOf('/');

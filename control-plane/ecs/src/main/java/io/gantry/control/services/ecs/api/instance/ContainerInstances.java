@@ -49,9 +49,9 @@ public final class ContainerInstances {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public ContainerInstances(ApiContext context, EcsRequest quorum) {
+    public ContainerInstances(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     public RegisterContainerInstanceResponse register(
@@ -151,12 +151,10 @@ public final class ContainerInstances {
                 failures.add(Views.missing(names.instance(cluster, id)));
             } else {
                 ContainerInstance shown = view.of(worker, tagged);
-                found.add(
-                        examined
-                                ? shown.toBuilder()
-                                        .healthStatus(health.of(worker))
-                                        .build()
-                                : shown);
+                if (examined) {
+                    shown = shown.toBuilder().healthStatus(health.of(worker)).build();
+                }
+                found.add(shown);
             }
         }
         return DescribeContainerInstancesResponse.builder()

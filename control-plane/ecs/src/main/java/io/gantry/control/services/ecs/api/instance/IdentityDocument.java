@@ -10,8 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What an instance of EC2 can show of itself. Amazon's agent passes it on unread, and leaves it to ECS to make
- * attributes of it: those by which services are spread and machines are chosen.
+ * Derives placement attributes from an EC2 instance identity document. Amazon's agent forwards the document unread, and
+ * leaves this to ECS.
  */
 final class IdentityDocument {
     private static final JsonMapper JSON = new JsonMapper();
@@ -23,7 +23,7 @@ final class IdentityDocument {
 
     private IdentityDocument() {}
 
-    /** By name; none for machines that are not of EC2. */
+    /** The attributes by name; none for hosts outside EC2. */
     static Map<String, String> attributes(@Nullable String document) {
         var attributes = new TreeMap<String, String>();
         if (document == null || document.isBlank()) {

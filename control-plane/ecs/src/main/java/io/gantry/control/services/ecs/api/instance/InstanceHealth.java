@@ -12,13 +12,13 @@ import software.amazon.awssdk.services.ecs.model.InstanceHealthCheckResult;
 import software.amazon.awssdk.services.ecs.model.InstanceHealthCheckState;
 
 /**
- * How container instances feel: what their agents have told lately, and whether they are there to tell.
+ * Derives the health status of container instances from their agents' recent reports and connectivity.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/container-instance-health.html">Monitor
  *     container instance health</a>
  */
 final class InstanceHealth {
-    /** Agents tell at least once a minute; what is older says nothing. */
+    /** Agents report at least once a minute; an older report is stale. */
     private static final long FRESH_MILLIS = 150_000;
 
     private static final String RUNTIME = "CONTAINER_RUNTIME";
@@ -52,16 +52,16 @@ final class InstanceHealth {
     }
 
     private List<InstanceHealthCheckResult> parts(Worker worker) {
-        MachineHealth told = live.health(worker.id());
-        if (told == null || told.parts().isEmpty()) {
+        MachineHealth reported = live.health(worker.id());
+        if (reported == null || reported.parts().isEmpty()) {
             boolean young = worker.connected() && nowMillis - worker.connectedAtMillis() < FRESH_MILLIS;
             return List.of(InstanceHealthCheckResult.builder()
                     .type(RUNTIME)
                     .status(young ? "INITIALIZING" : "INSUFFICIENT_DATA")
                     .build());
         }
-        boolean fresh = nowMillis - told.atMillis() < FRESH_MILLIS;
-        return told.parts().stream().map(part -> part(part, fresh)).toList();
+        boolean fresh = nowMillis - reported.atMillis() < FRESH_MILLIS;
+        return reported.parts().stream().map(part -> part(part, fresh)).toList();
     }
 
     private static InstanceHealthCheckResult part(PartHealth part, boolean fresh) {
@@ -74,7 +74,7 @@ final class InstanceHealth {
                 .build();
     }
 
-    /** ECS knows of this one by itself. */
+    /** The one check that is derived from the state, not from a report. */
     private InstanceHealthCheckResult connectivity(Worker worker) {
         var result = InstanceHealthCheckResult.builder().type(CONNECTIVITY);
         if (worker.connected()) {

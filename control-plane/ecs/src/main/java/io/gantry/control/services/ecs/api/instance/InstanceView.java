@@ -54,7 +54,7 @@ public final class InstanceView {
                 .build();
     }
 
-    /** ECS says nothing here of an instance that is ACTIVE; neither do we, unless it is lost or broken. */
+    /** As in ECS, an ACTIVE instance has no status reason, unless it is lost, impaired or failing. */
     private @Nullable String reason(Worker worker) {
         if (worker.lost()) {
             return "LOST: nothing has been heard of the agent for so long that its service tasks" + " are replaced.";
@@ -105,7 +105,7 @@ public final class InstanceView {
                 .toList();
     }
 
-    /** GPUs are listed where they can be had, and only of a machine that has some. */
+    /** GPUs are listed only for a container instance that has some. */
     private static List<Resource> resources(Worker worker, Resources amount, List<HostPort> ports, List<String> gpus) {
         var resources = List.of(
                 number("CPU", amount.cpuUnits()),

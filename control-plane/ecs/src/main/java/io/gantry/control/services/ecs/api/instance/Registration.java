@@ -18,8 +18,8 @@ import software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceReques
 import software.amazon.awssdk.services.ecs.model.Resource;
 
 /**
- * What an agent says of its machine. Resources that no task can ask for yet are left out; the signature of an identity
- * document is not looked at, as machines may be anywhere.
+ * The attributes and resources that an agent registers. Resources that no task can request are dropped; the signature
+ * of an identity document is not verified, as container instances may run anywhere.
  *
  * @param attributes by name, with the empty string for those without value
  * @param gpus ids of its GPUs, in the order in which it names them
@@ -38,13 +38,13 @@ record Registration(
                     Reply.Cause.ATTRIBUTE_LIMIT,
                     "A container instance can register at most " + MAX_ATTRIBUTES + " attributes."));
         }
-        var said = new ArrayList<Attribute>();
+        var reported = new ArrayList<Attribute>();
         IdentityDocument.attributes(request.instanceIdentityDocument())
                 .forEach((name, value) ->
-                        said.add(Attribute.builder().name(name).value(value).build()));
-        said.addAll(request.attributes());
+                        reported.add(Attribute.builder().name(name).value(value).build()));
+        reported.addAll(request.attributes());
         var attributes = new TreeMap<String, String>();
-        for (Attribute attribute : said) {
+        for (Attribute attribute : reported) {
             attributes.put(name(attribute), value(attribute));
         }
         int cpu = amount(request, "CPU");

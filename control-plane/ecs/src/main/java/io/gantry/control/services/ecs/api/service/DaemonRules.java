@@ -10,7 +10,7 @@ import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * What may be asked of a service that wants a task on each machine. The words of the errors are ours, as ECS's are not
+ * Validates services with the DAEMON scheduling strategy. The error messages are Gantry's own, as ECS's are not
  * documented.
  */
 final class DaemonRules {
@@ -22,7 +22,7 @@ final class DaemonRules {
         return request.schedulingStrategy() == SchedulingStrategy.DAEMON;
     }
 
-    /** Also of services that are no daemons, which pass. */
+    /** Validates a new service; one that is not a daemon passes. */
     static void check(CreateServiceRequest request) {
         if (isDaemon(request)) {
             check(request.desiredCount(), !request.placementStrategy().isEmpty(), request.deploymentConfiguration());
@@ -56,14 +56,14 @@ final class DaemonRules {
         }
     }
 
-    /** What holds for a new service that says nothing of its deployments. */
+    /** The default deployment configuration of a new service. */
     static DeploymentConfiguration standard(CreateServiceRequest request) {
-        DeploymentConfiguration usual = DeploymentRules.standard();
+        DeploymentConfiguration defaults = DeploymentRules.standard();
         return isDaemon(request)
-                ? usual.toBuilder()
+                ? defaults.toBuilder()
                         .maximumPercent(FULL)
                         .minimumHealthyPercent(0)
                         .build()
-                : usual;
+                : defaults;
     }
 }

@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.ThresholdConfiguration;
 import software.amazon.awssdk.services.ecs.model.ThresholdType;
 
-/** How a service may be deployed, and what follows from what a request leaves out. */
+/** Validates the deployment configuration of a service, and fills in defaults. */
 final class DeploymentRules {
     static final int MOST_PERCENT = 10_000;
 
@@ -22,7 +22,7 @@ final class DeploymentRules {
 
     private DeploymentRules() {}
 
-    /** What holds for a new service that says nothing of it. */
+    /** The default configuration of a new service. */
     static DeploymentConfiguration standard() {
         return DeploymentConfiguration.builder()
                 .maximumPercent(200)
@@ -32,7 +32,7 @@ final class DeploymentRules {
                 .build();
     }
 
-    /** What a request makes of what held before; null for a request that says nothing. */
+    /** Merges a request's configuration, which may be null, into the previous one, and validates the result. */
     static DeploymentConfiguration merged(DeploymentConfiguration before, @Nullable DeploymentConfiguration given) {
         if (given == null) {
             return before;
@@ -125,7 +125,7 @@ final class DeploymentRules {
     }
 
     /**
-     * Whoever uses the criteria says all of them.
+     * Enabled criteria need all their members.
      *
      * @see <a
      *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_DeploymentEarlySuccessCriteria.html">DeploymentEarlySuccessCriteria</a>
@@ -152,15 +152,15 @@ final class DeploymentRules {
         }
     }
 
-    static void within(String member, @Nullable Integer value, int least, int most) {
-        if (value != null && (value < least || value > most)) {
-            throw ApiErrors.invalid(PATH + member + " must be between " + least + " and " + most + ".");
+    static void within(String member, @Nullable Integer value, int min, int max) {
+        if (value != null && (value < min || value > max)) {
+            throw ApiErrors.invalid(PATH + member + " must be between " + min + " and " + max + ".");
         }
     }
 
-    static void within(String member, @Nullable Double value, double least, double most) {
-        if (value != null && !(value >= least && value <= most)) {
-            throw ApiErrors.invalid(PATH + member + " must be between " + least + " and " + most + ".");
+    static void within(String member, @Nullable Double value, double min, double max) {
+        if (value != null && !(value >= min && value <= max)) {
+            throw ApiErrors.invalid(PATH + member + " must be between " + min + " and " + max + ".");
         }
     }
 }

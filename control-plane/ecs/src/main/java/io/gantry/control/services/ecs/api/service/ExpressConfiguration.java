@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
 /**
- * What the tasks of an Express service are: a form with few fields for a task definition of one container. It can be
- * read back from any definition that an Express service may have.
+ * The configuration of an Express service's tasks, a short form of a task definition with one container. It can be read
+ * back from any definition that an Express service may have.
  *
  * @param architecture null for any
  */
@@ -36,7 +36,7 @@ record ExpressConfiguration(
         boolean awsvpc,
         ExpressGatewayContainer container) {
 
-    /** What Amazon ECS calls the container. */
+    /** The container's name in Amazon ECS. */
     static final String CONTAINER = "Main";
 
     private static final String CPU = "256";
@@ -55,7 +55,7 @@ record ExpressConfiguration(
                 request.primaryContainer());
     }
 
-    /** What is there, but for what the request has; a container is replaced as a whole. */
+    /** Merges a request into this configuration; the container is replaced as a whole. */
     ExpressConfiguration with(UpdateExpressGatewayServiceRequest request) {
         return new ExpressConfiguration(
                 request.executionRoleArn() == null ? executionRole : request.executionRoleArn(),
@@ -122,7 +122,7 @@ record ExpressConfiguration(
                 && FargateRules.complaint(definition) == null;
     }
 
-    /** The definition that says the same. Without awsvpc, tasks publish the port on a free one. */
+    /** The equivalent task definition. Without awsvpc, tasks publish the port on a free one. */
     RegisterTaskDefinitionRequest definition(String family, String region) {
         Integer port = container.containerPort();
         var main = ContainerDefinition.builder()

@@ -20,7 +20,7 @@ final class ExpressNetwork {
     private ExpressNetwork() {}
 
     /**
-     * What the request omits stays as it was; subnets default to those of the default VPC.
+     * Keeps the members that the request omits; subnets default to those of the default VPC.
      *
      * @return null if the service needs no new network configuration
      */

@@ -9,7 +9,7 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 import software.amazon.awssdk.services.ecs.model.UnsupportedFeatureException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
-/** What may be asked of an Express service. */
+/** Validates the requests that create and update Express services. */
 final class ExpressRules {
 
     private ExpressRules() {}
@@ -39,7 +39,7 @@ final class ExpressRules {
         checkSource(request.taskDefinitionArn(), describes(request));
     }
 
-    /** Whether the request says what tasks are to be. */
+    /** Whether the request sets any member of the task definition. */
     static boolean describes(UpdateExpressGatewayServiceRequest request) {
         return request.primaryContainer() != null
                 || request.executionRoleArn() != null

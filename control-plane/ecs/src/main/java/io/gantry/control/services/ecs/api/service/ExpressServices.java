@@ -40,8 +40,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceResp
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * Services made of one container and little else. Each is a service like others, with a task definition of its own, and
- * marked as one that ECS looks after.
+ * The operations on Express services. Each is an ordinary service with its own task definition, marked as managed by
+ * ECS.
  */
 public final class ExpressServices {
     private static final int LONGEST_NAME = 255;
@@ -49,9 +49,9 @@ public final class ExpressServices {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public ExpressServices(ApiContext context, EcsRequest quorum) {
+    public ExpressServices(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     public CreateExpressGatewayServiceResponse create(CreateExpressGatewayServiceRequest request) {
@@ -60,7 +60,7 @@ public final class ExpressServices {
         return make(request);
     }
 
-    /** So that a request that is refused leaves no task definition or load balancer behind. */
+    /** A dry run, so that a rejected request leaves no task definition or load balancer behind. */
     private ExpressServices draft() {
         ApiContext copy = context.in(new Draft(quorum.fresh()));
         return new ExpressServices(copy, EcsRequest.writing(copy, quorum.call()));

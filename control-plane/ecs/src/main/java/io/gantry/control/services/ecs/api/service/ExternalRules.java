@@ -20,8 +20,8 @@ import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * What may be asked of a service that somebody else than ECS deploys: nothing that its task sets have of their own. The
- * texts are those that ECS documents or that its users report, as far as there are any.
+ * Validates services with the EXTERNAL deployment controller, which may not set the members that belong to task sets.
+ * The error messages are those that ECS documents or its users report, where there are any.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
  *     deployments</a>
@@ -63,7 +63,7 @@ final class ExternalRules {
         return controller != null && controller.type() == DeploymentControllerType.EXTERNAL;
     }
 
-    /** Also of services that ECS deploys, which pass. */
+    /** Validates a new service; one with another controller passes. */
     static void check(CreateServiceRequest request) {
         if (!isExternal(request.deploymentController())) {
             return;
@@ -112,7 +112,7 @@ final class ExternalRules {
         refuseCustom("minimumHealthyPercent", given.minimumHealthyPercent(), FULL);
     }
 
-    /** What only the deployments of ECS itself have. */
+    /** Rejects the features that need the ECS deployment controller. */
     static void refuseOfEcs(DeploymentConfiguration configuration) {
         var breaker = configuration.deploymentCircuitBreaker();
         if (breaker != null && Boolean.TRUE.equals(breaker.enable())) {
@@ -138,7 +138,7 @@ final class ExternalRules {
     }
 
     /**
-     * A change of a service after which somebody else deploys it.
+     * Validates an update after which the service has the EXTERNAL controller.
      *
      * @param external whether that is so already
      */

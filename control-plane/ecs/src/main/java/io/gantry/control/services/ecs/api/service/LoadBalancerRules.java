@@ -39,7 +39,7 @@ final class LoadBalancerRules {
         this.network = network;
     }
 
-    /** What a service or task set stores: null for none, as feature level 1 does. */
+    /** The stored form: null for none, as at feature level 1. */
     static @Nullable List<LoadBalancer> stored(List<LoadBalancer> given) {
         return given.isEmpty() ? null : given;
     }

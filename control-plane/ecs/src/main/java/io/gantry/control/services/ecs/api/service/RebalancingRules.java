@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * Which services may keep their zones even. A new service does, unless it says otherwise or cannot; a change keeps what
- * was.
+ * Validates Availability Zone rebalancing. A new service has it enabled by default if it supports it; an update keeps
+ * the setting.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-rebalancing.html">Balancing an
  *     Amazon ECS service across Availability Zones</a>
@@ -22,7 +22,7 @@ final class RebalancingRules {
 
     private RebalancingRules() {}
 
-    /** A new service with what holds for it. */
+    /** Applies the requested or default setting to a new service. */
     static Service begin(Service spec, @Nullable AvailabilityZoneRebalancing asked) {
         AvailabilityZoneRebalancing wanted = asked != null
                 ? asked
@@ -30,7 +30,7 @@ final class RebalancingRules {
         return checked(spec, wanted);
     }
 
-    /** A changed service with what holds for it; one that never had the choice has it disabled. */
+    /** Applies the requested setting to an updated service, or keeps its own; a missing one is DISABLED. */
     static Service change(Service spec, @Nullable AvailabilityZoneRebalancing asked) {
         AvailabilityZoneRebalancing before = spec.availabilityZoneRebalancing();
         AvailabilityZoneRebalancing known = before == null ? AvailabilityZoneRebalancing.DISABLED : before;
@@ -38,14 +38,14 @@ final class RebalancingRules {
     }
 
     private static Service checked(Service spec, AvailabilityZoneRebalancing wanted) {
-        String complaint = complaint(spec);
-        if (wanted == AvailabilityZoneRebalancing.ENABLED && complaint != null) {
-            throw ApiErrors.invalid("Availability Zone Rebalancing does not support " + complaint);
+        String violation = complaint(spec);
+        if (wanted == AvailabilityZoneRebalancing.ENABLED && violation != null) {
+            throw ApiErrors.invalid("Availability Zone Rebalancing does not support " + violation);
         }
         return spec.toBuilder().availabilityZoneRebalancing(wanted).build();
     }
 
-    /** What of a service it does not go with; null for nothing. */
+    /** The feature of a service that rules out rebalancing; null for none. */
     private static @Nullable String complaint(Service spec) {
         if (spec.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             return "the DAEMON scheduling strategy";

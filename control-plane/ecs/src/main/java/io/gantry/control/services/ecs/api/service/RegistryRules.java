@@ -19,7 +19,7 @@ final class RegistryRules {
 
     private RegistryRules() {}
 
-    /** What a service or task set stores: null for none, as feature level 1 does. */
+    /** The stored form: null for none, as at feature level 1. */
     static @Nullable List<ServiceRegistry> stored(List<ServiceRegistry> given) {
         return given.isEmpty() ? null : given;
     }

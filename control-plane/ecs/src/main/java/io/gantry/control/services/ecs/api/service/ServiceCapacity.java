@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.ecs.model.TaskSet;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 /**
- * The capacity of a service: what its description shows as launch type or strategy, never both, and as platform.
+ * The capacity of a service: its launch type or its strategy, never both, and its platform.
  *
  * @param platformVersion null but for Fargate
  * @param platformFamily null but for Fargate
@@ -31,7 +31,7 @@ record ServiceCapacity(
         @Nullable String platformVersion,
         @Nullable String platformFamily) {
 
-    /** What a new service asks for. A daemon never uses its cluster's strategy. */
+    /** The capacity of a new service. A daemon never uses its cluster's strategy. */
     static ServiceCapacity of(CreateServiceRequest request, Cluster cluster, TaskDefinition definition) {
         boolean daemon = request.schedulingStrategy() == SchedulingStrategy.DAEMON;
         if (daemon && !request.capacityProviderStrategy().isEmpty()) {
@@ -51,7 +51,7 @@ record ServiceCapacity(
         return of(choice, request.platformVersion(), definition);
     }
 
-    /** What a new task set of a service asks for. */
+    /** The capacity of a new task set. */
     static ServiceCapacity of(
             CreateTaskSetRequest request, Cluster cluster, TaskDefinition definition, Service service) {
         CapacityChoice choice = CapacityChoice.of(
@@ -72,7 +72,7 @@ record ServiceCapacity(
                 : new ServiceCapacity(choice, null, null);
     }
 
-    /** What a service has after a change: an empty strategy leads back to a launch type. */
+    /** The capacity after an update; an empty strategy reverts to a launch type. */
     static ServiceCapacity after(Service before, UpdateServiceRequest request, @Nullable TaskDefinitionRow row) {
         CapacityChoice choice = choice(before, request);
         TaskDefinition definition = row == null ? null : row.definition();

@@ -49,14 +49,11 @@ final class ServiceConnectRules {
         }
         ApiErrors.checkModel(given, ApiErrors::invalid);
         if (!given.enabled()) {
-            return ServiceConnectSpec.of(spec) == null
-                    ? spec
-                    : new ServiceConnectSpec(
-                                    "",
-                                    ServiceConnectConfiguration.builder()
-                                            .enabled(false)
-                                            .build())
-                            .storedIn(spec);
+            if (ServiceConnectSpec.of(spec) == null) {
+                return spec;
+            }
+            var disabled = ServiceConnectConfiguration.builder().enabled(false).build();
+            return new ServiceConnectSpec("", disabled).storedIn(spec);
         }
         Members.refuseAllBut(OF_CONFIGURATION, given, PATH, ApiErrors::invalid);
         if (given.services().size() > MAX_SERVICES) {

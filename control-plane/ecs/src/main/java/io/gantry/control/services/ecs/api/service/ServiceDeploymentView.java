@@ -88,7 +88,7 @@ final class ServiceDeploymentView {
         if (staging == null) {
             return row.times().baking() == 0 ? null : "BAKE_TIME";
         }
-        // ECS's word for the stage lacks the one that there are only hooks in.
+        // ECS's lifecycleStage has no value for this stage, which only runs hooks.
         return staging.stage() == Staging.Stage.PRE_PRODUCTION_TRAFFIC_SHIFT
                 ? Staging.Stage.PRODUCTION_TRAFFIC_SHIFT.name()
                 : staging.stage().name();
@@ -230,14 +230,15 @@ final class ServiceDeploymentView {
 
     private List<ContainerImage> images(ServiceRevision row) {
         TaskDefinitionRow definition = state.taskDefinitions().get(row.taskDefinition());
-        return definition == null
-                ? List.of()
-                : definition.definition().containerDefinitions().stream()
-                        .map(each -> ContainerImage.builder()
-                                .containerName(each.name())
-                                .image(each.image())
-                                .imageDigest(row.imageDigests().get(each.name()))
-                                .build())
-                        .toList();
+        if (definition == null) {
+            return List.of();
+        }
+        return definition.definition().containerDefinitions().stream()
+                .map(each -> ContainerImage.builder()
+                        .containerName(each.name())
+                        .image(each.image())
+                        .imageDigest(row.imageDigests().get(each.name()))
+                        .build())
+                .toList();
     }
 }

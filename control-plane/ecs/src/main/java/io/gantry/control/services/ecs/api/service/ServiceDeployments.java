@@ -36,8 +36,8 @@ public final class ServiceDeployments {
 
     private final EcsRequest quorum;
 
-    public ServiceDeployments(EcsRequest quorum) {
-        this.quorum = quorum;
+    public ServiceDeployments(EcsRequest log) {
+        this.quorum = log;
     }
 
     public ListServiceDeploymentsResponse list(ListServiceDeploymentsRequest request) {
@@ -66,7 +66,7 @@ public final class ServiceDeployments {
                 .build();
     }
 
-    /** Unlike elsewhere, the full name of a service is enough: so does an example of the AWS CLI. */
+    /** Unlike elsewhere, a service's ARN implies the cluster, as an example of the AWS CLI relies on. */
     private static @Nullable String cluster(ListServiceDeploymentsRequest request) {
         Arn service = request.cluster() == null ? Arn.parse(request.service()) : null;
         String[] parts = service == null ? new String[0] : service.resource().split("/", -1);

@@ -16,14 +16,14 @@ import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
-/** What may be asked of a service, and the configuration that follows from it. */
+/** Validates CreateService and UpdateService, and builds the service's configuration. */
 final class ServiceRules {
     /** ECS's quota; it also keeps counts far from overflowing. */
     static final int MOST_TASKS = 5_000;
 
     private ServiceRules() {}
 
-    /** Everything about a new service that can be said without looking at the state. */
+    /** Validates a new service, as far as that needs no state. */
     static void check(CreateServiceRequest request) {
         Function<String, EcsException> invalid = ApiErrors::invalid;
         ExternalRules.check(request);
@@ -63,7 +63,7 @@ final class ServiceRules {
         Placement.checkStrategies(request.placementStrategy());
     }
 
-    /** Everything about a change that can be said without looking at the state. */
+    /** Validates an update, as far as that needs no state. */
     static void check(UpdateServiceRequest request) {
         if (request.desiredCount() != null) {
             checkCount(request.desiredCount());
@@ -95,7 +95,7 @@ final class ServiceRules {
         }
     }
 
-    /** The configuration of a new service, with what was left out. */
+    /** The configuration of a new service, with defaults. */
     static Service spec(CreateServiceRequest request, @Nullable String taskDefinition, String creator) {
         return Service.builder()
                 .taskDefinition(taskDefinition)

@@ -46,7 +46,7 @@ final class ServiceView {
                 .clusterArn(names.cluster(service.key().cluster()))
                 .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
                 .serviceRegistries(new ArrayList<>(service.spec().serviceRegistries()))
-                // Only if this is told, Terraform (provider 6) follows deployments.
+                // Terraform (provider 6) follows deployments only if this is set.
                 .deploymentController(service.external() ? service.spec().deploymentController() : ECS)
                 .status(service.status().name())
                 .desiredCount(service.desiredCount())
@@ -97,7 +97,7 @@ final class ServiceView {
                 .build();
     }
 
-    /** What the service was configured to be when a deployment began. */
+    /** The service's configuration when a deployment began. */
     software.amazon.awssdk.services.ecs.model.Service spec(Service service, Deployment deployment) {
         ServiceRevision revision =
                 releases.revisions().get(new ServiceRevision.Key(service.key(), deployment.number()));

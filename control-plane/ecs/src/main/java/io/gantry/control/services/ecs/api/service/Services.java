@@ -65,9 +65,9 @@ public final class Services {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public Services(ApiContext context, EcsRequest quorum) {
+    public Services(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     public CreateServiceResponse create(CreateServiceRequest request) {
@@ -243,7 +243,7 @@ public final class Services {
         return service;
     }
 
-    /** What ECS would go on with. */
+    /** The task definition of the primary deployment or task set. */
     private static TaskDefinitionKey running(Service service) {
         String wrong = Controllers.refusal(service, false);
         Deployment present = service.external() ? service.primarySet() : service.primary();
@@ -253,7 +253,7 @@ public final class Services {
         return present.taskDefinition();
     }
 
-    /** Whether somebody else is to deploy the service once it is changed. */
+    /** Whether the service has the EXTERNAL controller after the update. */
     private static boolean staysExternal(Service service, UpdateServiceRequest request) {
         return request.deploymentController() == null
                 ? service.external()

@@ -14,8 +14,8 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.LinearConfiguration;
 
 /**
- * What belongs to each strategy. Unlike in ECS, linear and canary deployments need no load balancer: without one, they
- * keep their times and hooks, and only the weights move.
+ * Validates the members that belong to each deployment strategy. Unlike in ECS, linear and canary deployments need no
+ * load balancer: without one, they keep their times and hooks, and only the weights move.
  */
 final class StrategyRules {
     private static final int MOST_BAKE_MINUTES = 1_440;
@@ -29,7 +29,7 @@ final class StrategyRules {
 
     private StrategyRules() {}
 
-    /** Completes a configuration by what its strategy needs, and takes away what is others'. */
+    /** Fills in the defaults of a configuration's strategy, and removes the members of other strategies. */
     static DeploymentConfiguration applied(DeploymentConfiguration.Builder merged, DeploymentConfiguration given) {
         DeploymentConfiguration before = merged.build();
         DeploymentStrategy strategy = before.strategy();
@@ -91,9 +91,9 @@ final class StrategyRules {
 
     private static LinearConfiguration linear(
             @Nullable LinearConfiguration before, @Nullable LinearConfiguration given) {
-        var told = given != null ? given : before;
-        Double percent = told == null ? null : told.stepPercent();
-        Integer minutes = told == null ? null : told.stepBakeTimeInMinutes();
+        var effective = given != null ? given : before;
+        Double percent = effective == null ? null : effective.stepPercent();
+        Integer minutes = effective == null ? null : effective.stepBakeTimeInMinutes();
         DeploymentRules.within("linearConfiguration.stepPercent", percent, 3, 100);
         tenths("linearConfiguration.stepPercent", percent);
         DeploymentRules.within("linearConfiguration.stepBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
@@ -105,9 +105,9 @@ final class StrategyRules {
 
     private static CanaryConfiguration canary(
             @Nullable CanaryConfiguration before, @Nullable CanaryConfiguration given) {
-        var told = given != null ? given : before;
-        Double percent = told == null ? null : told.canaryPercent();
-        Integer minutes = told == null ? null : told.canaryBakeTimeInMinutes();
+        var effective = given != null ? given : before;
+        Double percent = effective == null ? null : effective.canaryPercent();
+        Integer minutes = effective == null ? null : effective.canaryBakeTimeInMinutes();
         DeploymentRules.within("canaryConfiguration.canaryPercent", percent, 0.1, 100);
         tenths("canaryConfiguration.canaryPercent", percent);
         DeploymentRules.within("canaryConfiguration.canaryBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);

@@ -10,23 +10,20 @@ import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.Scale;
 
-/** What may be asked of a task set. */
+/** Validates task sets. */
 final class TaskSetRules {
     private static final int FULL = 100;
 
     private TaskSetRules() {}
 
-    /** Everything about a new task set that can be said without looking at the state. */
+    /** Validates a new task set, as far as that needs no state. */
     static void check(CreateTaskSetRequest request) {
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
             throw ApiErrors.invalid("Specify either Launch Type or Capacity Provider Strategy, but not both.");
         }
     }
 
-    /**
-     * A share of the service's tasks; as ECS does, none where nothing is said of it: the SDK for Go, and Terraform with
-     * it, leaves out a value of 0.
-     */
+    /** Validates a scale. As in ECS, it defaults to 0: the SDK for Go, and Terraform with it, omits a value of 0. */
     static Scale scale(@Nullable Scale given) {
         if (given == null || given.value() == null) {
             return TaskSet.percent(0);

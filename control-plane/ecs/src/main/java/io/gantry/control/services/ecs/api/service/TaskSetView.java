@@ -39,7 +39,7 @@ final class TaskSetView {
                 .build();
     }
 
-    /** One that has gone already when its deletion is answered. */
+    /** Describes a task set that was removed before the response to its deletion. */
     software.amazon.awssdk.services.ecs.model.TaskSet gone(ServiceKey service, long number) {
         return named(software.amazon.awssdk.services.ecs.model.TaskSet.builder(), service, number)
                 .status(TaskSet.Status.DRAINING.name())

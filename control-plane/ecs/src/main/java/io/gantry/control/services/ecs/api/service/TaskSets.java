@@ -45,9 +45,9 @@ public final class TaskSets {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public TaskSets(ApiContext context, EcsRequest quorum) {
+    public TaskSets(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     /** A task set as a request names it, which need not exist. */
@@ -148,7 +148,7 @@ public final class TaskSets {
                 : view.of(ref.service(), found, tagged);
     }
 
-    /** Whoever names no task set means all of them. */
+    /** Describes all task sets if the request names none. */
     public DescribeTaskSetsResponse describe(DescribeTaskSetsRequest request) {
         ClusterState state = quorum.fresh();
         EcsArns names = EcsArns.of(state);

@@ -76,7 +76,7 @@ final class AttachmentView {
         };
     }
 
-    /** What each container of the task shows. */
+    /** The network interfaces in the description of each container. */
     static List<NetworkInterface> networkInterfaces(Task task) {
         InterfaceAttachment attachment = task.attachment();
         return attachment == null

@@ -33,7 +33,7 @@ public interface CommandSessions {
     record Logging(ExecuteCommandLogConfiguration destination, Identity taskRole) {}
 
     /**
-     * How a client gets to its session.
+     * The path and token with which a client connects to its session.
      *
      * @param path of the data channel, with its query, at any node
      * @param token for {@link #resume}, too: good once, and briefly
@@ -43,7 +43,7 @@ public interface CommandSessions {
     /** Begins a session. The command is executed once the client is there. */
     Ticket begin(Order order);
 
-    /** Lets the client of a session come back that was lost. */
+    /** Issues a new ticket, with which a disconnected client reconnects. */
     Ticket resume(String session);
 
     /** Ends a session if there is one. Returns at once. */

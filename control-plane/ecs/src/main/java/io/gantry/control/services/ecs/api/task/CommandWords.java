@@ -4,10 +4,7 @@ import io.gantry.control.services.ecs.api.common.ApiErrors;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A command line taken apart as ECS does: like a shell's, with quotes, backslashes and comments, but without anything
- * else that a shell would do.
- */
+/** Splits a command line as ECS does: with a shell's quotes, backslashes and comments, but no expansions. */
 public final class CommandWords {
     private final String line;
     private final List<String> words = new ArrayList<>();

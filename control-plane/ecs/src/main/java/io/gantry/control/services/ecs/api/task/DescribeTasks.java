@@ -30,13 +30,13 @@ public final class DescribeTasks implements JsonAnswer {
     private final List<Text> found = new ArrayList<>(MOST);
     private final List<Failure> failures = new ArrayList<>();
 
-    /** What was written for earlier requests. Safe for use by many threads. */
+    /** The JSON of tasks, cached across requests. Thread-safe. */
     public static final class Memory {
         private final TaskTexts plain = new TaskTexts(false);
         private final TaskTexts tagged = new TaskTexts(true);
     }
 
-    public DescribeTasks(EcsRequest quorum, Memory memory, DescribeTasksRequest request) {
+    public DescribeTasks(EcsRequest log, Memory memory, DescribeTasksRequest request) {
         if (request.tasks().isEmpty()) {
             throw ApiErrors.invalid("Tasks cannot be empty.");
         }
@@ -44,7 +44,7 @@ public final class DescribeTasks implements JsonAnswer {
             throw ApiErrors.invalid("Tasks cannot have more than 100 elements.");
         }
         ApiErrors.checkModel(request, ApiErrors::invalid);
-        this.state = quorum.fresh();
+        this.state = log.fresh();
         this.tagged = request.include().contains(TaskField.TAGS);
         TaskTexts texts = tagged ? memory.tagged : memory.plain;
         EcsArns names = EcsArns.of(state);

@@ -49,10 +49,10 @@ public final class ListTasks implements JsonAnswer {
 
     private final Pages.Page<Task> page;
 
-    /** What precedes the id in the name of each. */
+    /** The ARN prefix of each task. */
     private final String before;
 
-    public ListTasks(EcsRequest quorum, ListTasksRequest request) {
+    public ListTasks(EcsRequest log, ListTasksRequest request) {
         this.request = request;
         boolean narrowed = request.family() != null
                 || request.serviceName() != null
@@ -61,7 +61,7 @@ public final class ListTasks implements JsonAnswer {
         if (request.startedBy() != null && narrowed) {
             throw ApiErrors.invalid("If you filter by startedBy, it must be the only filter.");
         }
-        state = quorum.fresh();
+        state = log.fresh();
         EcsArns names = EcsArns.of(state);
         cluster = new Refs(names).cluster(state, request.cluster()).name();
         desired = request.desiredStatus() == null ? "RUNNING" : request.desiredStatusAsString();

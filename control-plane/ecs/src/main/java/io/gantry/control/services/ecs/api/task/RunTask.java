@@ -41,13 +41,13 @@ import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 
 /**
- * One request to start tasks. The node that is asked plans and proposes; what others took in the meantime is refused
- * when the proposal is applied, and planned again.
+ * Handles one RunTask call. The node that receives it plans and proposes; placements whose resources were taken
+ * meanwhile are rejected at apply, and planned again.
  */
 final class RunTask {
     private static final int MOST_ROUNDS = 4;
 
-    /** The machines that came nearest; in a large cluster nobody reads them all. */
+    /** Only the container instances that came closest to fitting are reported. */
     private static final int MOST_FAILURES = 100;
 
     private final ApiContext context;
@@ -64,9 +64,9 @@ final class RunTask {
     private List<Failure> empty = List.of();
 
     /** Checks the request against a state. */
-    RunTask(ApiContext context, EcsRequest quorum, ClusterState state, RunTaskRequest request) {
+    RunTask(ApiContext context, EcsRequest log, ClusterState state, RunTaskRequest request) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
         this.request = request;
         this.asked = state;
         RunTaskRules.checkBefore(request);
@@ -77,16 +77,16 @@ final class RunTask {
         this.capacity = RunTaskRules.capacity(request, found, definition);
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
         this.launch = RunTaskRules.launch(state, request, cluster, definition, capacity)
-                .by(quorum.launchedBy());
+                .by(log.launchedBy());
         this.job = JobRules.ask(request, definition, launch, JobRules.scalesOut(state, capacity));
         Token given = Tokens.of("RunTask", cluster, request.clientToken(), 64);
         this.starting = new Starting(
                 context,
-                quorum,
+                log,
                 cluster,
                 definition,
                 launch,
-                given == null ? quorum.call() : given,
+                given == null ? log.call() : given,
                 JsonForm.fingerprint(request));
     }
 
@@ -95,15 +95,15 @@ final class RunTask {
             return response(false);
         }
         int count = Objects.requireNonNullElse(request.count(), 1);
-        var room = new RunTaskPreemption(context, quorum, cluster, launch);
+        var preemption = new RunTaskPreemption(context, quorum, cluster, launch);
         ClusterState state = asked;
         int rounds = 0;
         while (rounds < MOST_ROUNDS && starting.count() < count) {
             int missing = count - starting.count();
             SplitPlan plan = plan(state, missing);
-            room.make(state, plan);
+            preemption.make(state, plan);
             if (plan.places().isEmpty() && !mayWait()) {
-                if (!room.await()) {
+                if (!preemption.await()) {
                     break;
                 }
             } else if (propose(plan, state, missing)) {
@@ -116,7 +116,7 @@ final class RunTask {
         return response(true);
     }
 
-    /** Whether what is still missing is worth another round. */
+    /** Proposes a plan; returns whether another round may place the remaining tasks. */
     private boolean propose(SplitPlan plan, ClusterState state, int count) {
         if (job == null) {
             return starting.propose(plan.places(), this::provision).own();
@@ -157,14 +157,14 @@ final class RunTask {
         return plan;
     }
 
-    /** What has been started counts, so that all tasks of the request keep the ratio. */
+    /** Counts the tasks already started, so that all tasks of the request keep the ratio. */
     private @Nullable Split split(ClusterState state) {
         return capacity.strategy().isEmpty() ? null : Split.of(capacity.strategy(), starting.tasks(state));
     }
 
     /**
-     * Fargate's machines are none of the cluster's: without any the request is not wrong; nor is one that waits for
-     * them.
+     * Rejects a request without container instances, unless it may wait or uses Fargate, whose instances are not the
+     * cluster's.
      */
     private void noMachines() {
         if (!capacity.isFargate() && !mayWait()) {
@@ -194,10 +194,10 @@ final class RunTask {
         if (refusals.isEmpty() && empty.isEmpty() && capacity.isFargate()) {
             return List.of(RunTaskFailures.noFargate(names, definition.key()));
         }
-        Stream<Failure> machines = refusals.values().stream()
+        Stream<Failure> instances = refusals.values().stream()
                 .sorted(Comparator.comparing(Refusal::reason).reversed())
                 .limit(MOST_FAILURES)
                 .map(each -> RunTaskFailures.of(names, cluster, each));
-        return Stream.concat(machines, empty.stream()).toList();
+        return Stream.concat(instances, empty.stream()).toList();
     }
 }

@@ -6,24 +6,24 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.List;
 import software.amazon.awssdk.services.ecs.model.Failure;
 
-/** Why tasks of a request were not started, as RunTask tells it. */
+/** Builds the {@code failures} of a RunTask response. */
 final class RunTaskFailures {
     private RunTaskFailures() {}
 
-    /** A machine that did not do. */
+    /** The failure for a container instance that could not take the task. */
     static Failure of(EcsArns names, String cluster, Refusal refusal) {
         return failure(
                 names.instance(cluster, refusal.worker()), refusal.reason().code());
     }
 
-    /** Providers without any machine. */
+    /** The failures for providers without container instances. */
     static List<Failure> empty(EcsArns names, List<String> providers) {
         return providers.stream()
                 .map(each -> failure(names.capacityProvider(each), "EMPTY CAPACITY PROVIDER"))
                 .toList();
     }
 
-    /** No machine serves Fargate. */
+    /** The failure when no container instance serves Fargate. */
     static Failure noFargate(EcsArns names, TaskDefinitionKey definition) {
         return failure(
                 names.taskDefinition(definition),

@@ -11,9 +11,9 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.List;
 
 /**
- * Room that one request to run tasks has made for it by stopping less important ones. Those take a while to stop: the
- * request waits for them for a moment, and what is still without room then has failed. The room is kept for a minute or
- * more, so that the same request finds it.
+ * Preempts lower-priority tasks for one RunTask call. They take a while to stop, so the call waits briefly and reports
+ * tasks that are still unplaced as failures. The freed resources stay reserved for a minute or more, so that a repeated
+ * call gets them.
  */
 final class RunTaskPreemption {
     private static final int MOST_LOOKS = 25;
@@ -26,14 +26,14 @@ final class RunTaskPreemption {
     private int looks;
     private boolean made;
 
-    RunTaskPreemption(ApiContext context, EcsRequest quorum, String cluster, Launch launch) {
+    RunTaskPreemption(ApiContext context, EcsRequest log, String cluster, Launch launch) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
         this.cluster = cluster;
         this.launch = launch;
     }
 
-    /** Has less important tasks stopped, if there are any, for what found no room. */
+    /** Stops lower-priority tasks, if there are any, for the tasks that the plan could not place. */
     void make(ClusterState state, SplitPlan plan) {
         List<Demand> shortages = plan.shortages();
         Preemption preemption = Preemption.plan(state, shortages, plan.places(), 0, context.random());
@@ -44,7 +44,7 @@ final class RunTaskPreemption {
         }
     }
 
-    /** Whether it is worth looking again; returns after a moment. */
+    /** Pauses briefly, and returns whether to plan again. */
     boolean await() {
         if (!made || looks++ >= MOST_LOOKS) {
             return false;

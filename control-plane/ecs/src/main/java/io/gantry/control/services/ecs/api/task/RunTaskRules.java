@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
-/** What may be asked of RunTask, and what all tasks of one request have in common. */
+/** Validates RunTask, and builds the launch settings that all tasks of a request share. */
 final class RunTaskRules {
     private static final int MOST_TASKS = 10;
     private static final int LONGEST_GROUP = 255;
@@ -34,7 +34,7 @@ final class RunTaskRules {
 
     private RunTaskRules() {}
 
-    /** Everything that can be said without looking at the state. */
+    /** Validates a request, as far as that needs no state. */
     static void checkBefore(RunTaskRequest request) {
         if (request.taskDefinition() == null || request.taskDefinition().isBlank()) {
             throw ApiErrors.invalid("TaskDefinition can not be blank.");

@@ -6,7 +6,7 @@ import io.gantry.control.services.ecs.api.common.Endpoints;
 import java.net.URI;
 import java.util.Locale;
 
-/** Where the client of a request reaches the installation again: where it has just done so. */
+/** Derives a WebSocket URL from the host and scheme that the client used for its request. */
 public final class SocketAddress {
 
     private SocketAddress() {}

@@ -33,8 +33,8 @@ import software.amazon.awssdk.services.ecs.model.StartTaskRequest;
 import software.amazon.awssdk.services.ecs.model.StartTaskResponse;
 
 /**
- * One request to start tasks on machines that its caller has chosen. They have to meet what the definition asks of
- * machines, as any other; strategies have no say.
+ * Handles one StartTask call, whose caller chooses the container instances. They must meet the task definition's
+ * requirements and constraints; placement strategies do not apply.
  */
 final class StartTask {
     private static final int MOST_ROUNDS = 4;
@@ -51,8 +51,8 @@ final class StartTask {
     private final List<Failure> failures = new ArrayList<>();
 
     /** Checks the request against a state. */
-    StartTask(ApiContext context, EcsRequest quorum, ClusterState state, StartTaskRequest request) {
-        this.quorum = quorum;
+    StartTask(ApiContext context, EcsRequest log, ClusterState state, StartTaskRequest request) {
+        this.quorum = log;
         this.request = request;
         this.asked = state;
         checkBefore(request);
@@ -64,11 +64,11 @@ final class StartTask {
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         CapacityChoice capacity = CapacityChoice.of(List.of());
         this.launch =
-                RunTaskRules.launch(state, same, cluster, definition, capacity).by(quorum.launchedBy());
+                RunTaskRules.launch(state, same, cluster, definition, capacity).by(log.launchedBy());
         JobRules.refused(launch.tags(), "StartTask");
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
-        this.starting = new Starting(
-                context, quorum, cluster, definition, launch, quorum.call(), JsonForm.fingerprint(request));
+        this.starting =
+                new Starting(context, log, cluster, definition, launch, log.call(), JsonForm.fingerprint(request));
     }
 
     private static void checkBefore(StartTaskRequest request) {
@@ -83,7 +83,7 @@ final class StartTask {
         }
     }
 
-    /** All that both operations know means the same in both. */
+    /** The equivalent RunTask request; shared members mean the same in both. */
     private static RunTaskRequest alike(StartTaskRequest request) {
         return RunTaskRequest.builder()
                 .cluster(request.cluster())
@@ -111,7 +111,7 @@ final class StartTask {
                 .build();
     }
 
-    /** Those of the machines that are there. */
+    /** The requested container instances that exist; the others become failures. */
     private List<WorkerId> chosen() {
         EcsArns names = EcsArns.of(asked);
         var refs = new Refs(names);

@@ -30,8 +30,8 @@ import software.amazon.awssdk.services.ecs.model.ConflictException;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
- * Tasks of one request, wherever they were placed, on their way into the cluster: proposed in one or more commands,
- * each of which may be refused in parts, and started once however often the request is repeated.
+ * Proposes the placed tasks of one request, in one or more commands, each of which may be partly rejected. A token
+ * ensures that a repeated request starts them only once.
  */
 final class Starting {
     private final ApiContext context;
@@ -44,21 +44,21 @@ final class Starting {
     private final List<TaskId> started = new ArrayList<>();
 
     /**
-     * Nothing has been proposed yet.
+     * Starts with no tasks.
      *
-     * @param token tells the request from others; null if it cannot be told
-     * @param fingerprint of the request, to tell another use of the token
+     * @param token identifies the request across retries; null if there is none
+     * @param fingerprint of the request, to detect another use of the token
      */
     Starting(
             ApiContext context,
-            EcsRequest quorum,
+            EcsRequest log,
             String cluster,
             TaskDefinitionRow definition,
             Launch launch,
             @Nullable Token token,
             String fingerprint) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
         this.cluster = cluster;
         this.definition = definition;
         this.launch = launch;
@@ -85,7 +85,7 @@ final class Starting {
     }
 
     /**
-     * What became of a proposal.
+     * The result of a proposal.
      *
      * @param own whether this request's own tasks were started, and not those of one before
      * @param refused places that were taken meanwhile
@@ -147,14 +147,14 @@ final class Starting {
                 .build();
     }
 
-    /** Those that have been started. */
+    /** The started tasks. */
     List<io.gantry.control.services.ecs.core.state.Task> tasks(ClusterState state) {
         return started.stream()
                 .flatMap(id -> Stream.ofNullable(state.described(id)))
                 .toList();
     }
 
-    /** Those that have been started, as descriptions show them. */
+    /** Describes the started tasks. */
     List<Task> described(ClusterState state) {
         var view = new TaskView(state);
         return started.stream()

@@ -40,8 +40,8 @@ public final class TaskProtection {
 
     private final EcsRequest quorum;
 
-    public TaskProtection(EcsRequest quorum) {
-        this.quorum = quorum;
+    public TaskProtection(EcsRequest log) {
+        this.quorum = log;
     }
 
     public GetTaskProtectionResponse read(GetTaskProtectionRequest request) {
@@ -86,7 +86,7 @@ public final class TaskProtection {
         return answer(request, blocked);
     }
 
-    /** What has become of the tasks; some may have stopped in the meantime. */
+    /** Describes the tasks after the update; some may have stopped meanwhile. */
     private UpdateTaskProtectionResponse answer(UpdateTaskProtectionRequest request, Set<TaskId> blocked) {
         var answer = new Answer(quorum.state(), request.cluster());
         for (String given : request.tasks()) {
@@ -113,16 +113,16 @@ public final class TaskProtection {
                 .build();
     }
 
-    private static void checkCount(List<String> tasks, int most) {
+    private static void checkCount(List<String> tasks, int max) {
         if (tasks.isEmpty()) {
             throw ApiErrors.invalid("Tasks cannot be empty.");
         }
-        if (tasks.size() > most) {
-            throw ApiErrors.invalid("Tasks cannot have more than " + most + " elements.");
+        if (tasks.size() > max) {
+            throw ApiErrors.invalid("Tasks cannot have more than " + max + " elements.");
         }
     }
 
-    /** Protections as a state has them, and what is wrong with the rest. */
+    /** Collects the protected tasks and the failures of a response. */
     private static final class Answer {
         private final ClusterState state;
         private final EcsArns names;

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks as JSON. Whoever waits for a few asks for them again and again, and most have not changed: writing them anew
- * would be nine tenths of the work. Safe for use by many threads.
+ * Caches the JSON of tasks. Waiters poll the same tasks, most of which have not changed, and serializing them again
+ * would be nine tenths of the work. Thread-safe.
  */
 final class TaskTexts {
     /** Some 20 MB. */
@@ -23,11 +23,11 @@ final class TaskTexts {
     private final boolean tagged;
     private final Map<TaskId, Text> texts = new ConcurrentHashMap<>();
 
-    /** The state that was asked about last, which is not kept for that. */
+    /** The state of the last lookup, which the cache must not keep alive. */
     private volatile WeakReference<ClusterState> latest = new WeakReference<>(null);
 
     /**
-     * None yet.
+     * Creates an empty cache.
      *
      * @param tagged whether tasks are written with their tags
      */
@@ -42,7 +42,7 @@ final class TaskTexts {
         private final @Nullable TaskDefinitionRow definition;
         private final byte[] json;
 
-        /** The last state that it was seen to be true of. */
+        /** The last state for which it was known to be current. */
         private volatile WeakReference<ClusterState> state;
 
         private Text(

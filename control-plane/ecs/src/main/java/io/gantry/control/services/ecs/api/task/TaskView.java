@@ -85,7 +85,7 @@ public final class TaskView {
         return task.worker().equals(Job.NOWHERE) ? unplaced(builder) : builder.build();
     }
 
-    /** A task on no machine: it waits for one, or has stopped without any. */
+    /** A task without a container instance: it waits for one, or has stopped without any. */
     private static software.amazon.awssdk.services.ecs.model.Task unplaced(
             software.amazon.awssdk.services.ecs.model.Task.Builder builder) {
         return builder.containerInstanceArn(null)

@@ -24,9 +24,9 @@ public final class Tasks {
     private final ApiContext context;
     private final EcsRequest quorum;
 
-    public Tasks(ApiContext context, EcsRequest quorum) {
+    public Tasks(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = quorum;
+        this.quorum = log;
     }
 
     public RunTaskResponse run(RunTaskRequest request) {
