@@ -7,10 +7,10 @@ import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The capacity that a task asks for, which is a pool of workers.
+ * The pool of workers that a task may run on, by launch type, capacity provider and zone.
  *
- * <p>A worker may say which provider it belongs to, and whether it is on-demand or spot capacity. One that says neither
- * serves every launch type, FARGATE_SPOT included, so that a small installation needs no settings.
+ * <p>A worker may declare its provider, and whether it is on-demand or spot capacity. One that declares neither serves
+ * every launch type, FARGATE_SPOT included, so that a small installation needs no settings.
  *
  * @param launchType EC2, FARGATE or EXTERNAL
  * @param provider null without capacity provider strategy
@@ -25,10 +25,10 @@ public record Capacity(
     public static final String FARGATE_SPOT = "FARGATE_SPOT";
     public static final String EXTERNAL = "EXTERNAL";
 
-    /** The attribute by which a worker says whose it is. */
+    /** The attribute that names a worker's capacity provider. */
     public static final String PROVIDER_ATTRIBUTE = "gantry.capacity-provider";
 
-    /** The attribute by which a worker says what it is: {@code on-demand} or {@code spot}. */
+    /** The attribute that gives a worker's capacity type: {@code on-demand} or {@code spot}. */
     public static final String TYPE_ATTRIBUTE = "gantry.capacity-type";
 
     /** The attribute of a worker's zone. */
@@ -36,12 +36,12 @@ public record Capacity(
 
     private static final String SPOT = "spot";
 
-    /** Machines of a launch type, wherever they are. */
+    /** The capacity of a launch type and provider, in any zone. */
     public static Capacity of(String launchType, @Nullable String provider) {
         return new Capacity(launchType, provider, null);
     }
 
-    /** What a task was given. */
+    /** The capacity that a task was placed on. */
     public static Capacity of(Task task) {
         return of(task.launchType(), task.provision().provider());
     }

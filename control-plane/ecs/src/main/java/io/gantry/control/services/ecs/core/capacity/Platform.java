@@ -6,8 +6,8 @@ import software.amazon.awssdk.services.ecs.model.RuntimePlatform;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Platform versions of Fargate. All of them are the same here: they are known so that what names one works, and shown
- * as ECS shows them.
+ * Resolves Fargate platform versions. They all behave the same; they are accepted so that requests which name one work,
+ * and are reported as ECS reports them.
  */
 public final class Platform {
     public static final String LATEST = "LATEST";

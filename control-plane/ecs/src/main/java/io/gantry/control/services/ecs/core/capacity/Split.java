@@ -114,14 +114,14 @@ public final class Split {
                 .add(task));
         var chosen = new ArrayList<Task>();
         while (chosen.size() < count && !queues.isEmpty()) {
-            String most = queues.keySet().stream()
+            String fullest = queues.keySet().stream()
                     .max(Comparator.comparingInt(each -> beyond.getOrDefault(each, 0)))
                     .orElseThrow();
-            ArrayDeque<Task> queue = Check.present(queues.get(most), most);
+            ArrayDeque<Task> queue = Check.present(queues.get(fullest), fullest);
             chosen.add(queue.removeFirst());
-            beyond.merge(most, -1, Integer::sum);
+            beyond.merge(fullest, -1, Integer::sum);
             if (queue.isEmpty()) {
-                queues.remove(most);
+                queues.remove(fullest);
             }
         }
         return chosen;

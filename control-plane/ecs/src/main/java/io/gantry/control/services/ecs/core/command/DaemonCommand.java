@@ -30,9 +30,9 @@ public sealed interface DaemonCommand extends EcsCommand {
     record DeleteDaemonTaskDefinition(TaskDefinitionKey key) implements DaemonCommand {}
 
     /**
-     * What a managed daemon is configured to.
+     * The configuration of a managed daemon.
      *
-     * @param providers names of the capacity providers whose machines run it
+     * @param providers names of the capacity providers whose container instances run it
      */
     record DaemonSpec(
             TaskDefinitionKey definition,
@@ -75,8 +75,8 @@ public sealed interface DaemonCommand extends EcsCommand {
     record DeleteDaemon(ServiceKey daemon, long number) implements DaemonCommand {}
 
     /**
-     * A managed daemon can get on. What is to be done is worked out where this is applied, so only what has to be drawn
-     * is in it. Answered by {@link EcsReply.Started} or {@link Reply.Refused}.
+     * Advances a managed daemon by one step. Apply computes the step again, so the command carries only the generated
+     * ids. Answered by {@link EcsReply.Started} or {@link Reply.Refused}.
      *
      * @param basedOn version of the daemon that the proposal was made from
      */

@@ -10,14 +10,14 @@ import java.util.List;
 public sealed interface EcsReply extends Reply {
     record Registered(TaskDefinitionKey key) implements EcsReply {}
 
-    /** The id that a machine is known by: an earlier one if it has registered before. */
+    /** The id of the container instance: its earlier one if it has registered before. */
     record WorkerRegistered(WorkerId worker) implements EcsReply {}
 
     /** The number of the session that has begun. */
     record Connected(long session) implements EcsReply {}
 
     /**
-     * Some of the tasks have started, perhaps all.
+     * The tasks that were started, and those that were rejected.
      *
      * @param started in the order of the request; the tasks of the first request when a client token is used again
      * @param refused starts that no longer fitted
@@ -28,7 +28,7 @@ public sealed interface EcsReply extends Reply {
     record Conflict(List<TaskId> tasks) implements EcsReply {}
 
     /**
-     * Some of the tasks are protected, or no longer.
+     * The tasks whose protection was changed, and those for which it was rejected.
      *
      * @param set those whose protection is as the command said
      * @param blocked those whose service has more protected tasks than it should have tasks

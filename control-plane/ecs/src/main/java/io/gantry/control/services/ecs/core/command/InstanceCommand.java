@@ -16,10 +16,10 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /** The commands about container instances. */
 public sealed interface InstanceCommand extends EcsCommand {
     /**
-     * Registers a machine, or registers it once more under the id it has. Answered by {@link EcsReply.WorkerRegistered}
-     * or {@link Reply.Refused}.
+     * Registers a container instance, or registers it once more under the id it has. Answered by
+     * {@link EcsReply.WorkerRegistered} or {@link Reply.Refused}.
      *
-     * @param again whether the machine claims to be known already
+     * @param again whether the container instance claims to be known already
      * @param gpus ids of its GPUs, each once
      */
     record RegisterWorker(
@@ -64,7 +64,7 @@ public sealed interface InstanceCommand extends EcsCommand {
     record ReconcileWorker(WorkerId worker, long session, List<TaskId> missing) implements InstanceCommand {}
 
     /**
-     * Makes machines ACTIVE or DRAINING; inactive ones stay as they are. Answered by {@link Reply.Done} or
+     * Makes container instances ACTIVE or DRAINING; inactive ones stay as they are. Answered by {@link Reply.Done} or
      * {@link Reply.Refused}.
      */
     record SetWorkerStatus(List<WorkerId> workers, Worker.Status status) implements InstanceCommand {}
@@ -79,23 +79,26 @@ public sealed interface InstanceCommand extends EcsCommand {
     record LoseWorker(WorkerId worker, long session, long silentMillis) implements InstanceCommand {}
 
     /**
-     * An attribute of a machine.
+     * An attribute of a container instance.
      *
      * @param value empty for none
      */
     record NamedAttribute(WorkerId worker, String name, String value) {}
 
-    /** Sets custom attributes of machines, all or none. Answered by {@link Reply.Done} or {@link Reply.Refused}. */
+    /**
+     * Sets custom attributes of container instances, all or none. Answered by {@link Reply.Done} or
+     * {@link Reply.Refused}.
+     */
     record PutAttributes(List<NamedAttribute> attributes) implements InstanceCommand {}
 
     /**
-     * Removes custom attributes of machines, whatever their values; those that are not there are passed over. Answered
-     * by {@link Reply.Done} or {@link Reply.Refused}.
+     * Removes custom attributes of container instances, whatever their values; those that are not there are passed
+     * over. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      */
     record DeleteAttributes(List<NamedAttribute> attributes) implements InstanceCommand {}
 
     /**
-     * The capacity of a machine is taken back: it drains, and what runs on it by then is stopped. An earlier
+     * The capacity of a container instance is taken back: it drains, and what runs on it by then is stopped. An earlier
      * interruption keeps its time. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param noticeMillis how long its tasks may go on
@@ -103,7 +106,7 @@ public sealed interface InstanceCommand extends EcsCommand {
     record InterruptWorker(WorkerId worker, long noticeMillis) implements InstanceCommand {}
 
     /**
-     * Empties a machine: it is set to DRAINING. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Empties a container instance: it is set to DRAINING. Answered by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param deadlineMillis after which whatever still runs there is stopped; 0 for never
      * @param pace how many tasks of services may be moved in which time; null for any number

@@ -9,7 +9,8 @@ import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a command and, if it succeeds, records its caller as the {@link ServiceLauncher}.
+ * Applies a command and, if it succeeds, records its caller as the service's launching principal
+ * ({@link ServiceLauncher}). "Launcher" in this stored name means that principal, not the {@code gantry} command.
  *
  * @param launchedBy null for an account's own key
  */

@@ -63,12 +63,12 @@ public sealed interface ServiceCommand extends EcsCommand {
      *
      * @param basedOn version of the service that the plan was made from
      * @param starts tasks of one deployment
-     * @param complaint what keeps the service from its goal, in the words of its events, or null
+     * @param complaint the service event that says what blocks the service, or null
      * @param lane number of the deployment that all this is about, if the service has several side by side; 0 for the
      *     primary one and whatever it replaces. In a rolling deployment, from feature level 2, the earlier deployment
      *     whose ended tasks are replaced
      * @param evictions where more of its tasks could have the room of less important ones
-     * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if the complaint is that a task could not be
+     * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if that event reports a task that could not be
      *     placed
      */
     record CommitPlan(
@@ -127,7 +127,7 @@ public sealed interface ServiceCommand extends EcsCommand {
             implements ServiceCommand {}
 
     /**
-     * What a hook has answered, or that it did not. One that is over already is not changed. Answered by
+     * Records the response of a lifecycle hook, or its failure. A finished hook is not changed. Answered by
      * {@link Reply.Done}.
      *
      * @param status IN_PROGRESS if it is to be called again
@@ -143,7 +143,7 @@ public sealed interface ServiceCommand extends EcsCommand {
             implements ServiceCommand {}
 
     /**
-     * Adds a task set to a service that somebody else deploys. Answered by {@link EcsReply.TaskSetMade} or
+     * Adds a task set to a service with an external deployment controller. Answered by {@link EcsReply.TaskSetMade} or
      * {@link Reply.Refused}.
      *
      * @param number the 19 digits of its id

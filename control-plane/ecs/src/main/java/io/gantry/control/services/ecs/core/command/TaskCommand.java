@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 /** The commands about tasks. */
 public sealed interface TaskCommand extends EcsCommand {
     /**
-     * Starts tasks that somebody has placed. Each start is judged by itself. Answered by {@link EcsReply.Started}, or
-     * {@link Reply.Refused}.
+     * Starts tasks on the workers that the proposer chose. Each start is validated separately. Answered by
+     * {@link EcsReply.Started}, or {@link Reply.Refused}.
      *
      * @param token null if the caller gave none
      * @param fingerprint of the request, to tell another use of the token
@@ -37,12 +37,12 @@ public sealed interface TaskCommand extends EcsCommand {
             implements TaskCommand {}
 
     /**
-     * What all tasks of one request have in common.
+     * The settings that all tasks of one request share.
      *
-     * @param distinctInstance no two of these tasks, nor of their group, on one machine
+     * @param distinctInstance no two of these tasks, nor of their group, on one container instance
      * @param loss when the tasks are given up because nothing is heard of their worker, if that worker knows of leases;
      *     null for never
-     * @param memberOf queries that a machine has to meet all of
+     * @param memberOf queries that a container instance has to meet all of
      * @param launchedBy as in the origin of a task
      */
     record Launch(
@@ -87,8 +87,8 @@ public sealed interface TaskCommand extends EcsCommand {
                     null);
         }
 
-        /** The same tasks, run by a user or a session. */
-        public Launch by(@Nullable String launcher) {
+        /** The same tasks with a launching principal: a user or a session. */
+        public Launch by(@Nullable String launchingPrincipal) {
             return new Launch(
                     group,
                     startedBy,
@@ -100,10 +100,10 @@ public sealed interface TaskCommand extends EcsCommand {
                     footprint,
                     loss,
                     memberOf,
-                    launcher);
+                    launchingPrincipal);
         }
 
-        /** Tasks for any machine. */
+        /** Tasks for any container instance. */
         public Launch(
                 String group,
                 @Nullable String startedBy,
@@ -127,7 +127,7 @@ public sealed interface TaskCommand extends EcsCommand {
                     List.of());
         }
 
-        /** Tasks for any machine that are never given up. */
+        /** Tasks for any container instance that are never given up. */
         public Launch(
                 String group,
                 @Nullable String startedBy,
@@ -167,11 +167,11 @@ public sealed interface TaskCommand extends EcsCommand {
     /** Answered by {@link Reply.Done} or {@link Reply.Refused}. */
     record StopTask(TaskId task, String stopCode, String reason) implements TaskCommand {}
 
-    /** What agents have reported, of one or many workers. Answered by {@link Reply.Done}. */
+    /** Records the task reports of one or more agents. Answered by {@link Reply.Done}. */
     record ObserveTasks(List<Observation> observations) implements TaskCommand {}
 
     /**
-     * A report on one task. Times are milliseconds since the epoch, 0 for not told.
+     * A report on one task. Times are milliseconds since the epoch, 0 if not reported.
      *
      * @param status null if only containers changed
      */
@@ -184,7 +184,7 @@ public sealed interface TaskCommand extends EcsCommand {
             long pullStoppedAt,
             long executionStoppedAt) {}
 
-    /** A report on one container; what is null was not told. */
+    /** A report on one container; null values were not reported. */
     record ContainerSeen(
             String name,
             Task.@Nullable Status status,
@@ -204,9 +204,9 @@ public sealed interface TaskCommand extends EcsCommand {
     record ProtectTasks(List<TaskId> tasks, long forMillis) implements TaskCommand {}
 
     /**
-     * Tasks of a request whose tags ask for more than to run once, at once. Each is placed if it can be, or waits if it
-     * may, or else is refused. Answered by {@link EcsReply.Started}, where those that wait count as started, or
-     * {@link Reply.Refused}.
+     * Submits jobs: tasks whose tags ask for waiting, a timeout, retries or a queue. Each is placed if it fits, waits
+     * if it may, and is otherwise rejected. Answered by {@link EcsReply.Started}, where waiting tasks count as started,
+     * or {@link Reply.Refused}.
      *
      * @param token null if the caller gave none
      * @param fingerprint of the request, to tell another use of the token
@@ -222,9 +222,9 @@ public sealed interface TaskCommand extends EcsCommand {
             implements TaskCommand {}
 
     /**
-     * A task that somebody wants.
+     * One submitted job.
      *
-     * @param worker where somebody would place it now; null for nowhere
+     * @param worker the proposed container instance; null if none has room
      * @param provision its capacity beyond the launch type; null for nothing special
      */
     record Newcomer(
@@ -234,7 +234,7 @@ public sealed interface TaskCommand extends EcsCommand {
             @Nullable Provision provision) {}
 
     /**
-     * Places tasks that wait. Each is judged by itself. Answered by {@link EcsReply.Started}.
+     * Places waiting tasks. Each placement is validated separately. Answered by {@link EcsReply.Started}.
      *
      * @param placings in the order in which the tasks should be placed
      */
@@ -244,7 +244,7 @@ public sealed interface TaskCommand extends EcsCommand {
     record Placing(TaskId task, WorkerId worker) {}
 
     /**
-     * Room for one task on a machine.
+     * Room for one task on a container instance.
      *
      * @param victims tasks there that have to stop for it, perhaps none as others stop anyway
      */
@@ -255,8 +255,8 @@ public sealed interface TaskCommand extends EcsCommand {
     }
 
     /**
-     * Stops less important tasks so that there is room for some that are about to be started. Each part is judged by
-     * itself. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     * Preempts lower-priority tasks for tasks that are about to start. Each eviction is validated separately. Answered
+     * by {@link Reply.Done} or {@link Reply.Refused}.
      *
      * @param launch what will be started; its tags say how important it is
      * @param count how many tasks lack room, those included for which it is made already

@@ -47,10 +47,12 @@ public final class DiscoveryServices {
             }
             String conflict = view.get(ServiceConnectMember.TABLE)
                     .values()
-                    .flatMap(member -> member.portsIn(namespaceId)
+                    .flatMap(connectMember -> connectMember
+                            .portsIn(namespaceId)
                             .filter(other ->
                                     port.alias() != null && port.alias().equals(other.alias()))
-                            .flatMap(other -> Stream.ofNullable(aliasConflict(service, port, member.service(), other))))
+                            .flatMap(other ->
+                                    Stream.ofNullable(aliasConflict(service, port, connectMember.service(), other))))
                     .findFirst()
                     .orElse(null);
             if (conflict != null) {
@@ -63,7 +65,9 @@ public final class DiscoveryServices {
     /** Validates the number and the spelling of a namespace's aliases, with these ports added. */
     private static @Nullable String validateAliases(View view, String namespaceId, List<Port> ports) {
         List<Alias> all = Stream.concat(
-                        view.get(ServiceConnectMember.TABLE).values().flatMap(member -> member.portsIn(namespaceId)),
+                        view.get(ServiceConnectMember.TABLE)
+                                .values()
+                                .flatMap(connectMember -> connectMember.portsIn(namespaceId)),
                         ports.stream())
                 .flatMap(port -> Stream.ofNullable(port.alias()))
                 .distinct()

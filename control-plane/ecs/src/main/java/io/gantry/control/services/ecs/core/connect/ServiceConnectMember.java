@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's part in Service Connect, derived from its deployments and tasks in each command that changes them.
- * Workers' endpoints are rendered again when it changes.
+ * A Service Connect member: a service's ports and tasks in its namespace, derived from its deployments and tasks in
+ * each command that changes them. Workers' endpoints are rendered again when it changes.
  *
  * @param revisions its deployments that use Service Connect, newest first
  * @param discoveryServices the ids of the Cloud Map services that were created for it
@@ -92,7 +92,7 @@ public record ServiceConnectMember(ServiceKey service, List<Revision> revisions,
     public static Stream<Revision> revisionsIn(View view, String namespaceId) {
         return view.get(TABLE)
                 .values()
-                .flatMap(member -> member.revisions().stream())
+                .flatMap(connectMember -> connectMember.revisions().stream())
                 .filter(each -> each.namespaceId().equals(namespaceId));
     }
 }

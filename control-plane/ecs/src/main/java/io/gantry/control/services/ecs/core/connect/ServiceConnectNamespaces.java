@@ -76,8 +76,9 @@ public final class ServiceConnectNamespaces {
 
     private void addClient(Task task, Map<Scope, List<Client>> clients) {
         ServiceKey service = task.service();
-        ServiceConnectMember member = service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
-        Revision revision = member == null ? null : member.revision(task.deployment());
+        ServiceConnectMember connectMember =
+                service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
+        Revision revision = connectMember == null ? null : connectMember.revision(task.deployment());
         if (revision == null) {
             return;
         }

@@ -1,4 +1,4 @@
-/** Service Connect: what services are configured to, and which tasks serve each endpoint; pure. */
+/** Models Service Connect: the configuration of services, and the tasks that serve each endpoint; pure. */
 @NullMarked
 package io.gantry.control.services.ecs.core.connect;
 

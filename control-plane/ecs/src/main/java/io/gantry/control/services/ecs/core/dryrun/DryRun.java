@@ -31,8 +31,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * Plays a command and what the services that it touches make of it. Tasks reach RUNNING, pass their health checks and
- * stop within one round of ten seconds.
+ * Simulates a command and the reconciliation of the services that it touches, on a copy of the state. Tasks reach
+ * RUNNING, pass their health checks and stop within one round of ten seconds.
  */
 public final class DryRun {
     private static final long ROUND_MILLIS = 10_000;
@@ -59,12 +59,12 @@ public final class DryRun {
     }
 
     /**
-     * What happens in one round.
+     * The changes of one round.
      *
      * @param afterMillis since the beginning
      * @param started tasks that are placed
      * @param stopped tasks that are asked to stop
-     * @param events what services say
+     * @param events the messages of new service events
      */
     public record Step(long afterMillis, List<Task> started, List<Task> stopped, List<String> events) {
         public Step {
@@ -75,7 +75,7 @@ public final class DryRun {
     }
 
     /**
-     * All that happens.
+     * The outcome of a dry run.
      *
      * @param reply to the command itself; if it is refused nothing follows
      * @param settled whether nothing more would happen
@@ -87,7 +87,7 @@ public final class DryRun {
         }
     }
 
-    /** Plays a command until nothing more happens, or for an hour and a bit. */
+    /** Simulates a command until nothing changes any more, or for {@link #MOST_ROUNDS} rounds. */
     public static Result of(ClusterState state, Command command, IdSource ids, RandomGenerator random) {
         return new DryRun(state, ids, random).play(command);
     }
@@ -103,9 +103,9 @@ public final class DryRun {
         int quiet = 0;
         for (int round = 0; round < MOST_ROUNDS && quiet < QUIET_ROUNDS; round++) {
             boolean planned = plan(before);
-            boolean obeyed = obey();
+            boolean reported = obey();
             before = state;
-            quiet = planned || obeyed || isDraining() ? 0 : quiet + 1;
+            quiet = planned || reported || isDraining() ? 0 : quiet + 1;
             nowMillis += ROUND_MILLIS;
             apply(new Command.Tick());
         }
@@ -157,7 +157,7 @@ public final class DryRun {
         return events;
     }
 
-    /** Whether the agents had anything to do. */
+    /** Reports the status changes that agents would report; returns whether there were any. */
     private boolean obey() {
         var seen = new ArrayList<Observation>();
         for (ServiceKey key : services) {

@@ -1,7 +1,7 @@
 /**
- * What would happen. {@link io.gantry.control.services.ecs.core.dryrun.DryRun} plays a command and what follows from it
- * on a copy of the state, with the planner, the reconciler and the transitions that would do it in earnest, and with
- * agents that do as they are told. Nothing is changed.
+ * Predicts the effects of a command. {@link io.gantry.control.services.ecs.core.dryrun.DryRun} applies it to a copy of
+ * the state and runs the real planner, reconciler and transitions against simulated agents. The stored state is not
+ * changed.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.dryrun;

@@ -27,7 +27,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what a command has made happen. Takes time for what has changed, not for what is there. */
+/**
+ * Derives ECS events from the states before and after a command. The cost depends on the number of changed rows, not on
+ * the size of the state.
+ */
 public final class EventDeriver {
     private static final String BREAKER = "ECS deployment circuit breaker: ";
     private static final String OTHERS = "ECS deployment: ";
@@ -41,14 +44,14 @@ public final class EventDeriver {
         this.after = after;
     }
 
-    /** In an order that depends on the two states alone: tasks, machines, services. */
+    /** In an order that depends on the two states alone: tasks, container instances, services. */
     public static List<Happening> between(ClusterState before, ClusterState after) {
-        var happenings = new EventDeriver(before, after);
-        after.tasks().forEachChange(before.tasks(), happenings::task);
-        after.jobs().rows().forEachChange(before.jobs().rows(), happenings::job);
-        after.workers().forEachChange(before.workers(), (_, worker) -> happenings.worker(worker));
-        after.services().forEachChange(before.services(), (_, service) -> happenings.service(service));
-        return happenings.found;
+        var deriver = new EventDeriver(before, after);
+        after.tasks().forEachChange(before.tasks(), deriver::task);
+        after.jobs().rows().forEachChange(before.jobs().rows(), deriver::job);
+        after.workers().forEachChange(before.workers(), (_, worker) -> deriver.worker(worker));
+        after.services().forEachChange(before.services(), (_, service) -> deriver.service(service));
+        return deriver.found;
     }
 
     /** Visits each account and region in which a command caused events, with their ids. */
@@ -106,17 +109,17 @@ public final class EventDeriver {
             return;
         }
         Service earlier = before.services().get(service.key());
-        List<EventDetail> news = news(earlier, service).stream()
+        List<EventDetail> details = news(earlier, service).stream()
                 .<EventDetail>flatMap(event -> Stream.ofNullable(event.detail()))
                 .toList();
         if (earlier != null) {
             earlier.deployments().stream()
                     .filter(each -> service.deployment(each.number()) == null)
-                    .forEach(each -> gone(service, each, news));
+                    .forEach(each -> gone(service, each, details));
         }
         for (Deployment each : service.deployments().reversed()) {
             if (each.set() == null) {
-                deployment(service, earlier, each, news);
+                deployment(service, earlier, each, details);
             }
         }
         if (earlier != null && service.daemon() && earlier.desiredCount() != service.desiredCount()) {
@@ -128,7 +131,7 @@ public final class EventDeriver {
                     service.desiredCount(),
                     null));
         }
-        for (EventDetail each : news.reversed()) {
+        for (EventDetail each : details.reversed()) {
             if (each.action() != null) {
                 found.add(new ServiceActed(
                         service.key(),
@@ -141,14 +144,14 @@ public final class EventDeriver {
         }
     }
 
-    private void deployment(Service service, @Nullable Service earlier, Deployment now, List<EventDetail> news) {
+    private void deployment(Service service, @Nullable Service earlier, Deployment now, List<EventDetail> details) {
         Deployment was = earlier == null ? null : earlier.deployment(now.number());
 
-        boolean returns = news.stream().anyMatch(each -> now.id().equals(each.rollbackTo()));
+        boolean returns = details.stream().anyMatch(each -> now.id().equals(each.rollbackTo()));
         if (earlier != null && returns && now.rollout() != Rollout.IN_PROGRESS) {
             // All of its tasks were still there, so that it was complete at once.
-            String who = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
-            String why = who + "rolling back to deploymentId " + now.id() + ".";
+            String prefix = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
+            String why = prefix + "rolling back to deploymentId " + now.id() + ".";
             found.add(new DeploymentMoved(service.key(), now.again(now.desired(), why, after.nowMillis())));
         }
         if (returns || was == null || !was.stage().equals(now.stage())) {
@@ -156,9 +159,9 @@ public final class EventDeriver {
         }
     }
 
-    /** One that failed when it had no tasks left is forgotten at once, but for the diary. */
-    private void gone(Service service, Deployment last, List<EventDetail> news) {
-        for (EventDetail each : news) {
+    /** A deployment that failed with no tasks left is removed at once; only its service event records the failure. */
+    private void gone(Service service, Deployment last, List<EventDetail> details) {
+        for (EventDetail each : details) {
             if (last.id().equals(each.failed())) {
                 String reason = (isTripped(service, last) ? BREAKER : OTHERS) + each.reason();
                 found.add(new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
@@ -172,7 +175,7 @@ public final class EventDeriver {
         return row != null && row.trial().tripped();
     }
 
-    /** What has been written into the diary since, newest first. */
+    /** The service events that were added since {@code earlier}, newest first. */
     private static List<Event> news(@Nullable Service earlier, Service service) {
         if (earlier == null || earlier.events().isEmpty()) {
             return service.events();

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of an event, the same on all nodes. Later events have greater ones.
+ * The id of an event, the same on all nodes. Later events have greater ids.
  *
  * @param sequence number of the command that it comes from
  * @param ordinal from 0 on among the events of that command

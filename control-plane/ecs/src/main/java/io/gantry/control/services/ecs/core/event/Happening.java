@@ -9,20 +9,20 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something that ECS tells in an event. */
+/** A change that ECS publishes as an EventBridge event. */
 public sealed interface Happening {
 
-    /** A task is there, or has another version. */
+    /** A task was created, or has a new version. */
     record TaskChanged(Task task) implements Happening {}
 
-    /** A machine is there, or has another version. */
+    /** A container instance was registered, or has a new version. */
     record WorkerChanged(Worker worker) implements Happening {}
 
     /** A roll-out of a service has begun, is complete, or has failed. */
     record DeploymentMoved(ServiceKey service, Deployment deployment) implements Happening {}
 
     /**
-     * The scheduler has done something for a service, or could not.
+     * A service action: the scheduler has done something for a service, or failed to.
      *
      * @param reason as events have it, such as {@code RESOURCE:CPU}
      * @param tasks that it is about

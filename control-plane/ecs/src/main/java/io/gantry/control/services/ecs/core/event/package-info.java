@@ -1,6 +1,6 @@
 /**
- * What ECS would tell in events, found by comparing the state before a command with the state after it: all nodes find
- * the same. Begin with {@link io.gantry.control.services.ecs.core.event.EventDeriver}.
+ * Derives ECS events by comparing the states before and after a command, so that all nodes derive the same ones. Start
+ * with {@link io.gantry.control.services.ecs.core.event.EventDeriver}.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.event;

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Which requests are limited.
+ * The request rate limits of ECS's API.
  *
  * @param limits of the classes that have one
  */
 public record Throttling(Map<ActionClass, Limit> limits) {
-    /** Nobody is held up. */
+    /** No limits. */
     public static final Throttling OFF = new Throttling(Map.of());
 
     private static final Pattern ECS = Pattern.compile("ecs(?:\\*([0-9]{1,4}(?:\\.[0-9]{1,4})?))?");

@@ -1,8 +1,7 @@
 /**
- * What decides on requests before they are carried out. {@link io.gantry.control.aws.core.Bucket} says whether there
- * are too many of a class ({@link io.gantry.control.services.ecs.core.gate.ActionClass}),
- * {@link io.gantry.control.aws.core.FaultDraw} which of the faults that an operator asked for hit one. Time and chance
- * are arguments.
+ * Configures the throttling of ECS requests. {@link io.gantry.control.services.ecs.core.gate.Throttling} holds a limit
+ * for each {@link io.gantry.control.services.ecs.core.gate.ActionClass}, which a
+ * {@link io.gantry.control.aws.core.Bucket} enforces.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.gate;

@@ -28,14 +28,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds places for tasks that wait, the most important and then the oldest first. One that does not fit lets younger
- * ones of other kinds pass, but nobody of its own queue.
+ * Plans the placement of waiting tasks, by priority and then by age. A task that does not fit lets younger tasks of
+ * other kinds pass, but none of its own queue.
  *
- * <p>All machines are compared only for tasks that have come, or that would fit on a machine that has changed, and for
- * so many in one step; tasks alike that follow each other are planned at once.
+ * <p>All container instances are searched only for new tasks and for those that would fit on a changed instance, and
+ * only a limited number of times per step. Consecutive equal tasks are planned together.
  */
 public final class JobPlanner {
-    /** How often all machines are compared in one step. */
+    /** How often all container instances are compared in one step. */
     static final int MOST_PLANS = 32;
 
     /** How many tasks are placed in one step. */
@@ -57,19 +57,23 @@ public final class JobPlanner {
     private int plans;
 
     private JobPlanner(
-            ClusterState state, String cluster, Set<TaskId> changed, List<WorkerId> roomy, RandomGenerator random) {
+            ClusterState state,
+            String cluster,
+            Set<TaskId> changed,
+            List<WorkerId> changedWorkers,
+            RandomGenerator random) {
         this.state = state;
         this.cluster = cluster;
         this.changed = changed;
-        this.roomy = roomy;
+        this.roomy = changedWorkers;
         this.random = random;
     }
 
     /**
-     * What to do now.
+     * The result of one planning step.
      *
      * @param command null if nothing can be placed
-     * @param left tasks that should be looked at in another step
+     * @param left tasks to be planned in a later step
      */
     public record Step(@Nullable PlaceJobs command, Set<TaskId> left) {
         public Step {
@@ -81,12 +85,12 @@ public final class JobPlanner {
      * The next step.
      *
      * @param changed tasks that have come to wait, or whose turn may have come
-     * @param touched machines that may have more room than before
+     * @param touched container instances that may have more room than before
      */
     public static Step next(
             ClusterState state, String cluster, Set<TaskId> changed, Set<WorkerId> touched, RandomGenerator random) {
-        List<WorkerId> roomy = touched.stream().sorted().toList();
-        return new JobPlanner(state, cluster, changed, roomy, random).step();
+        List<WorkerId> changedWorkers = touched.stream().sorted().toList();
+        return new JobPlanner(state, cluster, changed, changedWorkers, random).step();
     }
 
     private Step step() {
@@ -130,7 +134,7 @@ public final class JobPlanner {
                         < queue.concurrency();
     }
 
-    /** Whether one of the machines that have changed would do. */
+    /** Whether one of the container instances that have changed would do. */
     private boolean isPromising(Demand demand) {
         return Planner.hasRoom(state, demand, roomy);
     }
@@ -175,7 +179,7 @@ public final class JobPlanner {
         }
     }
 
-    /** Nobody of its queue may pass it. */
+    /** Blocks the later jobs of its queue for this step. */
     private void close(Job job) {
         JobTags.Queue queue = job.queue();
         if (queue != null) {
@@ -183,7 +187,10 @@ public final class JobPlanner {
         }
     }
 
-    /** Plays what has been planned so far, so that what follows reckons with it. */
+    /**
+     * Applies placements to the planner's copy of the state, so that later plans account for them; returns the accepted
+     * tasks.
+     */
     private List<TaskId> judge(List<Placing> proposed) {
         if (proposed.isEmpty()) {
             return List.of();

@@ -1,7 +1,6 @@
 /**
- * Which of the tasks that wait can be placed. The leader asks
- * {@link io.gantry.control.services.ecs.core.job.JobPlanner} when tasks come or room grows; what it proposes is judged
- * like everything else.
+ * Plans the placement of waiting tasks. The leader runs {@link io.gantry.control.services.ecs.core.job.JobPlanner} when
+ * tasks arrive or capacity is freed; its proposals are validated at apply.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.job;

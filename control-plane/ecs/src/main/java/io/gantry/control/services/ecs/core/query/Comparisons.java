@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What an operator means for a subject. Negative operators hold wherever their opposites do not, also on machines that
- * have nothing there to compare; all others need something.
+ * Builds the predicate for a subject, an operator and its arguments. A negative operator holds wherever its opposite
+ * does not, including on container instances that lack the value; all others require a value.
  */
 final class Comparisons {
     private static final Pattern COUNT = Pattern.compile("[0-9]{1,9}");
@@ -17,7 +17,7 @@ final class Comparisons {
     private Comparisons() {}
 
     /**
-     * The test of a machine.
+     * The test of a container instance.
      *
      * @throws IllegalArgumentException if the arguments are nothing that the subject could be; its message is the
      *     beginning of a sentence

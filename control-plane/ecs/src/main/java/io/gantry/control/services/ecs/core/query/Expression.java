@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What a query says, as a tree. */
+/** The syntax tree of a query. */
 sealed interface Expression {
 
     boolean matches(Worker worker);

@@ -7,8 +7,8 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 
 /**
- * A day or a second, as queries name them. What is compared with a day is compared as a day, so that {@code ==
- * 2018-06-18} means the whole day; times without a zone are UTC.
+ * A date or time literal of a query. A comparison with a date uses whole days, so that {@code == 2018-06-18} matches
+ * the whole day; times without a zone are UTC.
  *
  * @param number how many units since the epoch
  */

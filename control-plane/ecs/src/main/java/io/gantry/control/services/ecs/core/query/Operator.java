@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a subject may be compared by, as a symbol or as a word. */
+/** A comparison operator, written as a symbol or as a word. */
 enum Operator {
     EQUALS("==", "equals", Form.ONE),
     NOT_EQUALS("!=", "not_equals", Form.ONE),
@@ -21,7 +21,7 @@ enum Operator {
     MATCHES("=~", "matches", Form.ONE),
     NOT_MATCHES("!~", "not_matches", Form.ONE);
 
-    /** What follows an operator. */
+    /** The kind of argument that follows an operator. */
     enum Form {
         NONE,
         ONE,

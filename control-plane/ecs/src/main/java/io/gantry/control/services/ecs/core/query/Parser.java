@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.query;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Understands the language: {@code or} binds weakest, then {@code and}, then {@code not}. */
+/** Parses a query by recursive descent: {@code or} binds weakest, then {@code and}, then {@code not}. */
 final class Parser {
     private static final int DEEPEST = 100;
 
@@ -82,13 +82,9 @@ final class Parser {
                     from);
         }
         if (!subject.kind().allows(operator)) {
-            throw scanner.fault(
-                    "'%s' cannot be compared with '%s', only with %s,"
-                            .formatted(
-                                    subject.text(),
-                                    operator.symbol(),
-                                    subject.kind().allowed()),
-                    from);
+            String message = "'%s' cannot be compared with '%s', only with %s,"
+                    .formatted(subject.text(), operator.symbol(), subject.kind().allowed());
+            throw scanner.fault(message, from);
         }
         int argument = scanner.position();
         List<String> arguments = arguments(operator);

@@ -3,14 +3,14 @@ package io.gantry.control.services.ecs.core.query;
 import io.gantry.control.services.ecs.core.state.Worker;
 
 /**
- * A sentence of the cluster query language. Immutable, and the same for all machines and times: it costs no more than a
- * bounded number of steps, whatever its patterns are.
+ * A parsed expression of the cluster query language. It is immutable, and evaluating it takes a bounded number of
+ * steps, whatever its patterns are.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/cluster-query-language.html">Cluster query
  *     language</a>
  */
 public final class Query {
-    /** As long as ECS lets expressions be, in characters. */
+    /** ECS's limit on the length of an expression, in characters. */
     public static final int LONGEST = 2_000;
 
     private final Expression expression;
@@ -20,7 +20,7 @@ public final class Query {
     }
 
     /**
-     * Understands a text.
+     * Parses a query.
      *
      * @throws QueryException if it is none of this language
      */
@@ -31,12 +31,12 @@ public final class Query {
         return new Query(new Parser(text).whole());
     }
 
-    /** Whether a machine is among those meant, as it is now. */
+    /** Whether a container instance is among those meant, as it is now. */
     public boolean matches(Worker worker) {
         return expression.matches(worker);
     }
 
-    /** The sentence in its plainest form, which means the same. */
+    /** The query in canonical form. */
     @Override
     public String toString() {
         return expression.text();

@@ -1,13 +1,13 @@
 package io.gantry.control.services.ecs.core.query;
 
-/** A text that is no query; the message is a sentence that says what is wrong and where. */
+/** Reports a syntax error in a query; the message says what is wrong and where. */
 public final class QueryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int position;
 
-    QueryException(String complaint, int position) {
-        super(complaint + " at position " + position + ".");
+    QueryException(String problem, int position) {
+        super(problem + " at position " + position + ".");
         this.position = position;
     }
 

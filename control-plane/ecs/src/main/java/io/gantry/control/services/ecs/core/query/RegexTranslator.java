@@ -25,7 +25,7 @@ final class RegexTranslator {
         }
     }
 
-    /** A member of a character class; {@code codePoint} is negative unless it is one character. */
+    /** An element of a character class; {@code codePoint} is negative unless it is one character. */
     private record Member(String syntax, int codePoint) {
         static Member of(int codePoint) {
             return new Member("\\x{" + Integer.toHexString(codePoint) + "}", codePoint);

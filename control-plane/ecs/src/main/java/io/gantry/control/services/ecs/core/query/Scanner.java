@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.query;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Reads words, symbols and values off a text, and says where it stands. */
+/** Reads the words, symbols and values of a query, and tracks the position for error messages. */
 final class Scanner {
     private static final Pattern BARE = Pattern.compile("[A-Za-z0-9_.:/*+@-]+");
     private static final String NOT_IN_BARE = "()'\"";
@@ -23,13 +23,13 @@ final class Scanner {
         return value.indexOf('\'') < 0 ? "'" + value + "'" : '"' + value + '"';
     }
 
-    QueryException fault(String complaint) {
-        return new QueryException(complaint, at + 1);
+    QueryException fault(String problem) {
+        return new QueryException(problem, at + 1);
     }
 
-    /** What is wrong began earlier than where it was noticed. */
-    QueryException fault(String complaint, int from) {
-        return new QueryException(complaint, from + 1);
+    /** An error that began at {@code from}, before the current position. */
+    QueryException fault(String problem, int from) {
+        return new QueryException(problem, from + 1);
     }
 
     int position() {
@@ -42,7 +42,7 @@ final class Scanner {
         return at == text.length();
     }
 
-    /** What comes next, for a complaint about it. */
+    /** Describes the next character for an error message. */
     String next() {
         return atEnd() ? "the end" : "'" + text.substring(at, Math.min(at + 1, text.length())) + "'";
     }

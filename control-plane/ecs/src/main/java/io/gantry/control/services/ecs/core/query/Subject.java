@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a machine is looked at.
+ * The property of a container instance that a comparison tests.
  *
  * @param name of the attribute, else empty
  */
@@ -30,7 +30,7 @@ record Subject(Kind kind, String name) {
         private final boolean ordered;
         private final boolean absent;
 
-        /** Whether it can be looked up and matched, is less or more, and may not be there. */
+        /** The flags say whether it supports lists and patterns, ordering, and {@code exists}. */
         Kind(String word, boolean text, boolean ordered, boolean absent) {
             this.word = word;
             this.text = text;
@@ -76,7 +76,7 @@ record Subject(Kind kind, String name) {
         return kind == Kind.ATTRIBUTE_VALUE ? ATTRIBUTE + name : kind.word;
     }
 
-    /** What a machine has there: nothing, one value, or several groups of tasks. */
+    /** The subject's values for a container instance: none, one, or several task groups. */
     Collection<String> values(Worker worker) {
         return switch (kind) {
             case AGENT_CONNECTED -> List.of(String.valueOf(worker.connected()));

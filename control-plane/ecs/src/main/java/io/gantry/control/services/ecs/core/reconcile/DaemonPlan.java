@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next step of a service of scheduling strategy DAEMON: a task on each machine that it wants one on, and none
- * elsewhere.
+ * Plans the next step of a service with scheduling strategy DAEMON: one task on each eligible container instance, and
+ * none elsewhere.
  */
 final class DaemonPlan {
     private final ClusterState state;
@@ -36,33 +36,33 @@ final class DaemonPlan {
     private final Set<WorkerId> wanted;
     private final ServiceTasks census;
 
-    private DaemonPlan(ClusterState state, ServiceTasks census, Service service, TaskDefinitionRow definition) {
+    private DaemonPlan(ClusterState state, ServiceTasks serviceTasks, Service service, TaskDefinitionRow definition) {
         this.state = state;
         this.service = service;
         this.definition = definition;
-        this.census = census;
+        this.census = serviceTasks;
         this.wanted = Daemons.wanted(state, service, definition);
     }
 
     /** Null when there is nothing to do now. */
     static @Nullable CommitPlan next(ClusterState state, Service service, IdSource ids) {
-        ServiceTasks census = ServiceTasks.of(state, service);
-        SourceRevision source = SourceRevision.of(census);
+        ServiceTasks serviceTasks = ServiceTasks.of(state, service);
+        SourceRevision source = SourceRevision.of(serviceTasks);
         if (source != null && source.startable() > 0) {
-            DaemonPlan earlier = of(state, census, source.asService(state));
+            DaemonPlan earlier = of(state, serviceTasks, source.asService(state));
             CommitPlan plan = earlier == null ? null : earlier.replace(source.startable(), ids);
             if (plan != null) {
                 return plan;
             }
         }
-        DaemonPlan primary = of(state, census, service);
+        DaemonPlan primary = of(state, serviceTasks, service);
         return primary == null ? null : primary.next(ids);
     }
 
-    private static @Nullable DaemonPlan of(ClusterState state, ServiceTasks census, Service service) {
+    private static @Nullable DaemonPlan of(ClusterState state, ServiceTasks serviceTasks, Service service) {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
-        return definition == null ? null : new DaemonPlan(state, census, service, definition);
+        return definition == null ? null : new DaemonPlan(state, serviceTasks, service, definition);
     }
 
     /** Starts the tasks that an earlier revision has lost, where the service still wants one. */
@@ -93,11 +93,11 @@ final class DaemonPlan {
         List<Start> starts = starts(places(refusals, census.startable(), _ -> true), ids);
         List<TaskId> stops = stops();
         Refusal closest = new Plan(List.of(), refusals.size(), refusals).closest();
-        String complaint = refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
+        String eventMessage = refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
                 ? Obstacles.unreported(state, census)
                 : complaint(closest);
-        boolean isNew = complaint != null && !service.hasSaid(complaint, state.nowMillis());
-        // The judge counts again with each plan, also with one that says nothing else.
+        boolean isNew = eventMessage != null && !service.hasSaid(eventMessage, state.nowMillis());
+        // Apply recomputes the desired count for each plan, even an empty one.
         boolean miscounted = wanted.size() != service.desiredCount();
         if (starts.isEmpty()
                 && stops.isEmpty()
@@ -112,13 +112,13 @@ final class DaemonPlan {
                 Launches.of(state, service, definition),
                 starts,
                 stops,
-                complaint,
+                eventMessage,
                 0,
                 List.of(),
                 closest == null ? null : closest.reason().code());
     }
 
-    /** Machines that lack their task; one on which a task still stops has to wait. */
+    /** Container instances that lack their task; one on which a task still stops has to wait. */
     private List<WorkerId> places(List<Refusal> refusals, int count, Predicate<WorkerId> allowed) {
         if (service.primary().stalled() || state.nowMillis() < service.primary().notBeforeMillis()) {
             return List.of();
@@ -134,9 +134,9 @@ final class DaemonPlan {
         var guarantees = new HostGuarantees(
                 state, Launches.launchType(service.spec()), Launches.footprint(state, service, definition));
         var places = new ArrayList<WorkerId>();
-        int most = Math.min(Reconciler.MAX_STARTS, count);
+        int maxStarts = Math.min(Reconciler.MAX_STARTS, count);
         for (WorkerId id : wanted) {
-            if (occupied.contains(id) || !allowed.test(id) || places.size() >= most) {
+            if (occupied.contains(id) || !allowed.test(id) || places.size() >= maxStarts) {
                 continue;
             }
             Worker worker = Check.present(state.workers().get(id), id);

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which tasks of a daemon service may stop. Both the proposal and its judgement ask it, one task after the other. An
- * update stops a machine's task before it starts the next one there.
+ * Decides which tasks of a daemon service may stop, one task at a time, for both planning and validation. An update
+ * stops a container instance's task before it starts the next one there.
  */
 public final class DaemonStops {
     private final ServiceTasks census;
@@ -20,16 +20,16 @@ public final class DaemonStops {
     private final HealthyMinimum minimum;
 
     /**
-     * Counts from a census.
+     * Starts from the service's current tasks.
      *
      * @param wanted workers that should have a task
      * @param busy workers that drain and have tasks of others left: their daemons are the last to stop
      */
-    public DaemonStops(ServiceTasks census, Predicate<WorkerId> wanted, Predicate<WorkerId> busy) {
-        this.census = census;
+    public DaemonStops(ServiceTasks serviceTasks, Predicate<WorkerId> wanted, Predicate<WorkerId> busy) {
+        this.census = serviceTasks;
         this.wanted = wanted;
         this.busy = busy;
-        this.minimum = new HealthyMinimum(census);
+        this.minimum = new HealthyMinimum(serviceTasks);
         tasks().forEach(task -> keepers.merge(task.worker(), task, this::better));
     }
 

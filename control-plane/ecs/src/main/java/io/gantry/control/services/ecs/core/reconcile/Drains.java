@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Machines that are emptied at a pace: which of their tasks are not to be moved yet. */
+/** Decides which tasks of a rate-limited drain must not be moved yet. */
 public final class Drains {
     private Drains() {}
 
-    /** Tasks of a machine that services have to move; daemons go last and do not count. */
+    /** Tasks of a container instance that services have to move; daemons go last and do not count. */
     public static Stream<Task> moving(ClusterState state, WorkerId worker) {
         return state.aliveOn(worker).filter(task -> isMoved(state, task));
     }
@@ -33,8 +33,8 @@ public final class Drains {
     /** Those whose turn has not come: protected ones have it last, the others by their age. */
     static Set<TaskId> waiting(ClusterState state, Worker worker, long nowMillis) {
         Drain drain = worker.drain();
-        int most = drain == null || worker.status() != Worker.Status.DRAINING ? 0 : drain.waiting(nowMillis);
-        if (most == 0) {
+        int waitingCount = drain == null || worker.status() != Worker.Status.DRAINING ? 0 : drain.waiting(nowMillis);
+        if (waitingCount == 0) {
             return Set.of();
         }
         List<Task> tasks = moving(state, worker.id())
@@ -42,7 +42,7 @@ public final class Drains {
                         .thenComparing(Task::id))
                 .toList();
         return tasks.stream()
-                .skip(Math.max(0, tasks.size() - most))
+                .skip(Math.max(0, tasks.size() - waitingCount))
                 .map(Task::id)
                 .collect(Collectors.toSet());
     }

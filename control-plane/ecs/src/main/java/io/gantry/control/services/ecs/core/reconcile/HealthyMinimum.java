@@ -14,11 +14,11 @@ final class HealthyMinimum {
     private int presumed;
     private int spareOfSource;
 
-    HealthyMinimum(ServiceTasks census) {
-        this.census = census;
-        this.source = SourceRevision.of(census);
-        this.healthy = census.healthy();
-        this.presumed = census.presumedHealthy();
+    HealthyMinimum(ServiceTasks serviceTasks) {
+        this.census = serviceTasks;
+        this.source = SourceRevision.of(serviceTasks);
+        this.healthy = serviceTasks.healthy();
+        this.presumed = serviceTasks.presumedHealthy();
         this.spareOfSource = source == null ? 0 : source.covered() - source.needed();
     }
 

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that is deployed by stages has its revisions side by side, and one with task sets has those, each with a
- * number of tasks of its own. Each is looked after as if it were a service by itself; any other service is one.
+ * Splits a service into lanes: one for each revision of a staged deployment, or for each task set. Each lane has its
+ * own desired count and is reconciled like a separate service. Any other service is a single lane.
  */
 public final class Lanes {
 

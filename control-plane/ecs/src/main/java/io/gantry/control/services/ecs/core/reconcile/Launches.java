@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.PropagateTags;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** What the tasks of a service, or of a request, start with. */
+/** Builds the launch settings, footprint and initial containers of new tasks. */
 public final class Launches {
 
     private Launches() {}

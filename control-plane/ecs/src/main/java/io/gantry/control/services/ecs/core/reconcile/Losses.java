@@ -8,9 +8,9 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.stream.Stream;
 
 /**
- * What is lost with a worker of which nothing has been heard for some time. Both the proposal and its judgement ask it.
- * Only tasks that were placed as such can be lost, and only on workers that end by themselves what they hold no lease
- * for: those of Amazon's agent never lose any.
+ * Decides when a silent worker and its tasks are lost, for both the proposal and its validation. Only tasks that were
+ * placed with a {@link DisconnectPolicy} can be lost, and only on workers that support leases; those with Amazon's
+ * agent never lose any.
  */
 public final class Losses {
 

@@ -22,45 +22,44 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next step of a managed daemon. The leader proposes that it be taken and draws the ids of its tasks; whoever
- * applies the proposal works the step out anew, so both mean the same.
+ * Plans the next step of a managed daemon. The leader proposes the step and generates its task ids; apply computes the
+ * step again from its own state.
  *
- * <p>A machine that runs an earlier revision is drained, with others up to the share that the deployment may drain at
- * once. Once the tasks of services have left it, or have had {@link #PATIENCE_MILLIS} to do so, its task is replaced;
- * when the new one has proved itself, the machine is made active again, as nothing brings new machines in the place of
- * old ones. A machine whose daemon has stopped by itself is drained likewise until it runs again.
+ * <p>Container instances that run an earlier revision are drained in batches of the deployment's drain percentage. Once
+ * the service tasks have left an instance, or after {@link #PATIENCE_MILLIS}, the daemon's task is replaced. When the
+ * new task is stable, the instance becomes active again, because nothing replaces old instances with new ones. An
+ * instance whose daemon task has stopped by itself is likewise drained until the task runs again.
  */
 public final class ManagedPlan {
     /**
-     * How long the tasks of services may take to leave a machine. They may be unable to, and the machine stays, so that
-     * they can go on.
+     * How long service tasks get to leave a draining container instance. Those that cannot leave keep running there.
      */
     public static final long PATIENCE_MILLIS = 60_000;
 
-    /** How long a task without health checks must have run to be believed in. */
+    /** How long a task without health checks must run to count as stable. */
     public static final long PROOF_MILLIS = 10_000;
 
     private ManagedPlan() {}
 
-    /** What happens to the deployment that is under way. */
+    /** The change to the ongoing deployment. */
     public enum Turn {
         NONE,
         /** A step begins. */
         WORK,
-        /** What the step has done is watched from now on. */
+        /** The step is done, and its bake time begins. */
         BAKE,
         /** All is done. */
         COMPLETE
     }
 
     /**
-     * What is to be done now.
+     * The actions of one step.
      *
-     * @param starts machines that get a task, and the provider each belongs to
+     * @param starts container instances that get a task, and the provider each belongs to
      * @param stops tasks that go
      * @param unhealthy tasks that go because of their health checks
-     * @param drains machines to be drained
-     * @param releases machines that may be used again
+     * @param drains container instances to be drained
+     * @param releases container instances that may be used again
      * @param note what keeps the daemon from its goal, or null
      */
     public record Step(
@@ -120,19 +119,26 @@ public final class ManagedPlan {
 
     /** The step of a daemon in a state, at a time that may be later. */
     public static Step step(ClusterState state, ManagedNeed need, long nowMillis) {
-        var posts = new ManagedPosts(state, need, nowMillis);
-        state.eachWorkerOf(need.daemon().key().cluster(), posts::look);
+        var planner = new ManagedPosts(state, need, nowMillis);
+        state.eachWorkerOf(need.daemon().key().cluster(), planner::look);
         ManagedDeployment deployment = state.managed().ongoing(need.daemon());
-        Turn turn = deployment == null ? Turn.NONE : turn(deployment, posts, nowMillis);
-        List<WorkerId> drains = posts.isBusy() || need.daemon().stalled() || (deployment != null && turn != Turn.WORK)
+        Turn turn = deployment == null ? Turn.NONE : turn(deployment, planner, nowMillis);
+        List<WorkerId> drains = planner.isBusy() || need.daemon().stalled() || (deployment != null && turn != Turn.WORK)
                 ? List.of()
-                : posts.nextBatch();
-        return new Step(posts.starts(), posts.stops(), posts.unhealthy(), drains, posts.releases(), turn, posts.note());
+                : planner.nextBatch();
+        return new Step(
+                planner.starts(),
+                planner.stops(),
+                planner.unhealthy(),
+                drains,
+                planner.releases(),
+                turn,
+                planner.note());
     }
 
-    private static Turn turn(ManagedDeployment deployment, ManagedPosts posts, long nowMillis) {
+    private static Turn turn(ManagedDeployment deployment, ManagedPosts planner, long nowMillis) {
         long bakeUntil = deployment.bakeUntilMillis();
-        if (posts.isBusy()) {
+        if (planner.isBusy()) {
             return bakeUntil == 0 ? Turn.NONE : Turn.WORK;
         }
         if (bakeUntil == 0) {
@@ -141,10 +147,10 @@ public final class ManagedPlan {
         if (nowMillis < bakeUntil) {
             return Turn.NONE;
         }
-        return posts.isDone() ? Turn.COMPLETE : Turn.WORK;
+        return planner.isDone() ? Turn.COMPLETE : Turn.WORK;
     }
 
-    /** Whether a task has shown that its revision is good. */
+    /** Whether a task runs and passes its health checks or, without any, has run long enough. */
     public static boolean isProved(Task task, long nowMillis) {
         long started = task.times().startedAt();
         return task.wanted()

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DaemonDeploymentConfiguration;
 
-/** How the machines of a managed daemon stand to what it wants, and what follows for each. */
+/** Decides for each container instance whether to start, replace or stop a managed daemon's task. */
 final class ManagedPosts {
     private final ClusterState state;
     private final ManagedNeed need;
@@ -45,7 +45,7 @@ final class ManagedPosts {
         state.aliveOf(daemon.key()).forEach(task -> tasks.put(task.worker(), task));
     }
 
-    /** Takes one machine into account. */
+    /** Compares one container instance with the daemon's target revision, and records the actions. */
     void look(Worker worker) {
         Task task = tasks.get(worker.id());
         if (!need.wants(state, worker)) {
@@ -54,24 +54,24 @@ final class ManagedPosts {
         }
         machines++;
         DaemonInstanceState known = state.managed().posts().get(new DaemonInstanceState.Key(daemon.key(), worker.id()));
-        DaemonInstanceState post = known == null
+        DaemonInstanceState instanceState = known == null
                 ? DaemonInstanceState.quiet(new DaemonInstanceState.Key(daemon.key(), worker.id()))
                 : known;
-        if (post.held() && worker.connected() && !worker.impaired()) {
+        if (instanceState.held() && worker.connected() && !worker.impaired()) {
             held++;
         }
         if (task == null) {
-            fill(worker, post);
+            fill(worker, instanceState);
         } else if (!task.wanted()) {
             busy++;
         } else if (task.deployment() == daemon.target()) {
-            watch(worker, post, task);
+            watch(worker, instanceState, task);
         } else {
-            replace(worker, post, task);
+            replace(worker, instanceState, task);
         }
     }
 
-    /** A machine that is not the daemon's, or drains for another reason: there it stops last. */
+    /** Stops the task where it is no longer wanted; on an instance that drains for another reason, it stops last. */
     private void leave(Worker worker, @Nullable Task task) {
         if (task != null
                 && task.wanted()
@@ -81,11 +81,11 @@ final class ManagedPosts {
         }
     }
 
-    private void fill(Worker worker, DaemonInstanceState post) {
+    private void fill(Worker worker, DaemonInstanceState instanceState) {
         if (daemon.stalled() || !worker.connected() || worker.impaired()) {
             return;
         }
-        if (nowMillis < post.notBeforeMillis()) {
+        if (nowMillis < instanceState.notBeforeMillis()) {
             busy++;
             return;
         }
@@ -99,37 +99,37 @@ final class ManagedPosts {
         if (note == null && full != null) {
             note = "(container-instance " + worker.id() + ") " + full.sentence() + '.';
         }
-        if (post.held()) {
+        if (instanceState.held()) {
             busy++;
         } else {
             crowded.add(worker.id());
         }
     }
 
-    private void watch(Worker worker, DaemonInstanceState post, Task task) {
+    private void watch(Worker worker, DaemonInstanceState instanceState, Task task) {
         if (task.health() == Task.Health.UNHEALTHY) {
             unhealthy.add(task.id());
             busy++;
         } else if (!ManagedPlan.isProved(task, nowMillis)) {
-            // Nothing can be heard of a machine without connection, so nobody waits for it.
+            // A disconnected or impaired container instance does not hold up the deployment.
             busy += worker.connected() && !worker.impaired() ? 1 : 0;
-        } else if (post.held()) {
+        } else if (instanceState.held()) {
             releases.add(worker.id());
             busy++;
         }
     }
 
-    private void replace(Worker worker, DaemonInstanceState post, Task task) {
+    private void replace(Worker worker, DaemonInstanceState instanceState, Task task) {
         if (daemon.stalled() || !worker.connected() || worker.impaired()) {
             return;
         }
-        if (!post.held()) {
+        if (!instanceState.held()) {
             waiting.add(worker.id());
             return;
         }
         busy++;
-        boolean patient = nowMillis < post.heldSinceMillis() + ManagedPlan.PATIENCE_MILLIS;
-        if (!patient || !ManagedPlan.hasMovable(state, worker)) {
+        boolean beforeTimeout = nowMillis < instanceState.heldSinceMillis() + ManagedPlan.PATIENCE_MILLIS;
+        if (!beforeTimeout || !ManagedPlan.hasMovable(state, worker)) {
             stops.add(task.id());
         }
     }
@@ -150,17 +150,17 @@ final class ManagedPosts {
         return releases.stream().sorted().toList();
     }
 
-    /** Whether something is under way on some machine. */
+    /** Whether something is under way on some container instance. */
     boolean isBusy() {
         return busy > 0;
     }
 
-    /** Whether all machines that can be heard of are as they should be. */
+    /** Whether all connected container instances run the target revision. */
     boolean isDone() {
         return busy == 0 && waiting.isEmpty() && crowded.isEmpty();
     }
 
-    /** The machines to be drained next: those without a task come first. */
+    /** The container instances to be drained next: those without a task come first. */
     List<WorkerId> nextBatch() {
         var next = new ArrayList<>(crowded.stream().sorted().toList());
         next.addAll(waiting.stream().sorted().toList());

@@ -19,32 +19,32 @@ public final class Obstacles {
     private final ServiceTasks census;
     private final Service service;
 
-    private Obstacles(ClusterState state, ServiceTasks census) {
+    private Obstacles(ClusterState state, ServiceTasks serviceTasks) {
         this.state = state;
-        this.census = census;
-        this.service = census.service();
+        this.census = serviceTasks;
+        this.service = serviceTasks.service();
     }
 
     /** All current obstacles, however briefly they have lasted. */
-    public static List<String> all(ClusterState state, ServiceTasks census) {
-        return new Obstacles(state, census).list(0, 0);
+    public static List<String> all(ClusterState state, ServiceTasks serviceTasks) {
+        return new Obstacles(state, serviceTasks).list(0, 0);
     }
 
     /** The first lasting obstacle that no recent event names; null if there is none. */
-    static @Nullable String unreported(ClusterState state, ServiceTasks census) {
-        return new Obstacles(state, census)
+    static @Nullable String unreported(ClusterState state, ServiceTasks serviceTasks) {
+        return new Obstacles(state, serviceTasks)
                 .list(ServiceTasks.UNCHECKED_HEALTHY_MILLIS, SLOW_MILLIS).stream()
-                        .filter(sentence -> !census.service().hasSaid(sentence, census.nowMillis()))
+                        .filter(sentence -> !serviceTasks.service().hasSaid(sentence, serviceTasks.nowMillis()))
                         .findFirst()
                         .orElse(null);
     }
 
     /** Whether the service is deploying or moving tasks, so that slow tasks hold it up. */
-    public static boolean isRollingOut(ServiceTasks census) {
-        Service service = census.service();
+    public static boolean isRollingOut(ServiceTasks serviceTasks) {
+        Service service = serviceTasks.service();
         return service.primary().rollout() == Deployment.Rollout.IN_PROGRESS
                 || service.course().staged()
-                || !census.leaving().isEmpty();
+                || !serviceTasks.leaving().isEmpty();
     }
 
     private List<String> list(long checkMillis, long slowMillis) {
@@ -57,26 +57,20 @@ public final class Obstacles {
         protectedTasks().forEach(found::add);
         long now = census.nowMillis();
         if (isRollingOut(census)) {
-            waitingFor(
-                            census.sound().stream()
-                                    .filter(task -> task.last() == Status.RUNNING && !TaskHealth.isPassing(task))
-                                    .filter(task -> now - task.times().startedAt() >= checkMillis),
-                            "to pass their health checks")
-                    .forEach(found::add);
-            waitingFor(
-                            census.current().stream()
-                                    .filter(task -> task.last() == Status.PENDING
-                                            && now - task.times().createdAt() >= slowMillis),
-                            "that are still PENDING")
-                    .forEach(found::add);
+            Stream<Task> notPassing = census.sound().stream()
+                    .filter(task -> task.last() == Status.RUNNING && !TaskHealth.isPassing(task))
+                    .filter(task -> now - task.times().startedAt() >= checkMillis);
+            waitingFor(notPassing, "to pass their health checks").forEach(found::add);
+            Stream<Task> slowToStart = census.current().stream()
+                    .filter(task ->
+                            task.last() == Status.PENDING && now - task.times().createdAt() >= slowMillis);
+            waitingFor(slowToStart, "that are still PENDING").forEach(found::add);
         }
         if (isRollingOut(census) || census.missing() > 0) {
-            waitingFor(
-                            census.stopping().stream()
-                                    .filter(Task::mustStop)
-                                    .filter(task -> now - task.times().stoppingAt() >= slowMillis),
-                            "to stop")
-                    .forEach(found::add);
+            Stream<Task> slowToStop = census.stopping().stream()
+                    .filter(Task::mustStop)
+                    .filter(task -> now - task.times().stoppingAt() >= slowMillis);
+            waitingFor(slowToStop, "to stop").forEach(found::add);
         }
         if (StopBudget.spareAcrossLanes(state, census) <= 0 && census.healthy() > 0) {
             found.add("keeps the tasks of deployment %s until enough other tasks are healthy."
@@ -111,10 +105,14 @@ public final class Obstacles {
                 .filter(task -> census.stays(task) || task.deployment() != primary)
                 .filter(task -> census.isProtected(task) && budget.affords(task))
                 .limit(1)
-                .map(task -> ("service %s was unable to reach steady state because task set"
-                                + " (ecs-svc/%d) was unable to scale in. Reason: The"
-                                + " number of protected tasks are more than the"
-                                + " desired count of tasks.")
-                        .formatted(service.key().name(), task.deployment()));
+                .map(this::cannotScaleIn);
+    }
+
+    private String cannotScaleIn(Task task) {
+        return ("service %s was unable to reach steady state because task set"
+                        + " (ecs-svc/%d) was unable to scale in. Reason: The"
+                        + " number of protected tasks are more than the"
+                        + " desired count of tasks.")
+                .formatted(service.key().name(), task.deployment());
     }
 }

@@ -23,18 +23,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves tasks of a service from machines that have many of them to others that have few, as after machines were added:
- * from a steady state on one is started, and when it has proved healthy one of those that lie worst goes. Only what
- * makes them lie more evenly by the service's own strategies is done, and no more in a time than its budget allows.
+ * Moves a service's tasks from crowded container instances to emptier ones, for example after instances were added. In
+ * a steady state it starts one extra task; once that is healthy, the worst-placed task is stopped. A move must improve
+ * the spread by the service's own strategies, and moves are limited to the configured rate.
  */
 public final class Rebalance {
     private final ClusterState state;
     private final ServiceTasks census;
     private final RandomGenerator random;
 
-    private Rebalance(ClusterState state, ServiceTasks census, RandomGenerator random) {
+    private Rebalance(ClusterState state, ServiceTasks serviceTasks, RandomGenerator random) {
         this.state = state;
-        this.census = census;
+        this.census = serviceTasks;
         this.random = random;
     }
 
@@ -45,12 +45,12 @@ public final class Rebalance {
     }
 
     /** How many tasks may be started now so that others can go. */
-    public static int movesLeft(ServiceTasks census, @Nullable Rate budget) {
-        if (budget == null || !ZoneBalance.isSettled(census)) {
+    public static int movesLeft(ServiceTasks serviceTasks, @Nullable Rate budget) {
+        if (budget == null || !ZoneBalance.isSettled(serviceTasks)) {
             return 0;
         }
-        long since = census.nowMillis() - budget.perMillis();
-        long lately = census.current().stream()
+        long since = serviceTasks.nowMillis() - budget.perMillis();
+        long lately = serviceTasks.current().stream()
                 .filter(task -> task.provision().balancing())
                 .filter(task -> task.times().createdAt() > since)
                 .count();
@@ -58,13 +58,14 @@ public final class Rebalance {
     }
 
     /** A place for the next task that moves; null if none should. */
-    static @Nullable SplitPlan next(ClusterState state, ServiceTasks census, Demand demand, RandomGenerator random) {
-        Service service = census.service();
+    static @Nullable SplitPlan next(
+            ClusterState state, ServiceTasks serviceTasks, Demand demand, RandomGenerator random) {
+        Service service = serviceTasks.service();
         Rate budget = budget(service, state.clusters().get(service.key().cluster()));
-        boolean allowed = movesLeft(census, budget) > 0
-                && service.maximum() > census.alive()
+        boolean allowed = movesLeft(serviceTasks, budget) > 0
+                && service.maximum() > serviceTasks.alive()
                 && state.nowMillis() >= service.primary().notBeforeMillis();
-        return allowed ? new Rebalance(state, census, random).next(demand) : null;
+        return allowed ? new Rebalance(state, serviceTasks, random).next(demand) : null;
     }
 
     private @Nullable SplitPlan next(Demand demand) {
@@ -80,7 +81,7 @@ public final class Rebalance {
         return null;
     }
 
-    /** All of it, where the strategies look first, then zone by zone. */
+    /** The whole capacity first, then each of its zones. */
     private List<Capacity> candidates(Capacity part) {
         var zones = new TreeSet<String>();
         state.workersOf(census.service().key().cluster())
@@ -92,7 +93,7 @@ public final class Rebalance {
         return candidates;
     }
 
-    /** Whether the task that would go for one more on a machine lies worse than that one would. */
+    /** Whether starting a task on {@code to} and stopping the worst-placed one improves the spread. */
     private boolean isBetter(WorkerId to, Capacity part) {
         Service service = census.service();
         Worker target = Check.present(state.workers().get(to), to);
@@ -113,9 +114,9 @@ public final class Rebalance {
         var living = new ArrayList<>(census.sound());
         living.add(more);
         var order = new StopOrder(state, census, random);
-        List<Task> useless =
+        List<Task> stopOrder =
                 ZoneBalance.mostCrowdedFirst(state, service, order.among(living).toList(), living);
-        Task gone = Split.surplus(service.spec().capacityProviderStrategy(), useless, living, 1).stream()
+        Task gone = Split.surplus(service.spec().capacityProviderStrategy(), stopOrder, living, 1).stream()
                 .findFirst()
                 .orElse(null);
         return gone != null

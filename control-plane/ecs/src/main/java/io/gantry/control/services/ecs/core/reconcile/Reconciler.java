@@ -28,11 +28,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
-/** Compares what a service wants with what it has and proposes the next step. */
+/** Compares a service's desired and actual tasks, and proposes the next step. */
 public final class Reconciler {
     /**
-     * Starts in one step: enough to look at all machines seldom, few enough for an entry of the log and for others not
-     * to wait long.
+     * The limit of starts per step: large enough to keep scans of all container instances rare, small enough for one
+     * log entry that does not delay other commands.
      */
     static final int MAX_STARTS = 1_000;
 
@@ -44,7 +44,7 @@ public final class Reconciler {
     private final RandomGenerator random;
 
     /**
-     * What a look at a service has found.
+     * The result of reconciling a service.
      *
      * @param plan its next step, null if there is nothing to do now
      * @param missing tasks that it lacks and that cannot be started now; 0 with a next step
@@ -70,7 +70,7 @@ public final class Reconciler {
         return look(state, service, ids, random).plan();
     }
 
-    /** The same, with what is missing. */
+    /** Like {@link #next}, and also reports how many tasks are missing. */
     public static Look look(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
         if (!service.active()) {
             return Look.NOTHING;
@@ -129,8 +129,8 @@ public final class Reconciler {
         List<Task> own =
                 census.all().filter(task -> task.deployment() == number).toList();
         SplitPlan plan = SplitPlan.of(state, demand(earlier, definition, count), split(earlier, own), random);
-        String complaint = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
-        if (plan.places().isEmpty() && (complaint == null || service.hasSaid(complaint, state.nowMillis()))) {
+        String eventMessage = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
+        if (plan.places().isEmpty() && (eventMessage == null || service.hasSaid(eventMessage, state.nowMillis()))) {
             return null;
         }
         return new CommitPlan(
@@ -139,7 +139,7 @@ public final class Reconciler {
                 Launches.of(state, earlier, definition),
                 starts(earlier, plan, definition, false),
                 List.of(),
-                complaint,
+                eventMessage,
                 number,
                 List.of(),
                 plan.unplaced() > 0 ? plan.reasonCode(Launches.launchType(earlier.spec())) : null);
@@ -161,14 +161,14 @@ public final class Reconciler {
                 : moved;
         List<Start> starts = starts(service, plan, definition, moved != null);
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
-        String complaint = complaint(plan, stops, preemption.helped());
-        boolean isSaid = complaint != null && service.hasSaid(complaint, state.nowMillis());
+        String eventMessage = complaint(plan, stops, preemption.helped());
+        boolean isRecent = eventMessage != null && service.hasSaid(eventMessage, state.nowMillis());
         if (starts.isEmpty()
                 && stops.isEmpty()
                 && preemption.evictions().isEmpty()
                 // Any plan gives up the lost tasks that the service no longer needs.
                 && census.lost().size() <= census.missing()
-                && (complaint == null || isSaid)) {
+                && (eventMessage == null || isRecent)) {
             return null;
         }
         return new CommitPlan(
@@ -177,7 +177,7 @@ public final class Reconciler {
                 launch,
                 starts,
                 stops,
-                complaint,
+                eventMessage,
                 Lanes.number(service),
                 preemption.evictions(),
                 plan.unplaced() > preemption.helped() ? plan.reasonCode(Launches.launchType(service.spec())) : null);
@@ -214,7 +214,7 @@ public final class Reconciler {
                 Preference.of(service.tags(), state.clusters().get(service.key().cluster())));
     }
 
-    /** Places beyond the desired count, so that others can go: of zones first, then of machines. */
+    /** Places beyond the desired count, so that others can go: of zones first, then of container instances. */
     private @Nullable SplitPlan moved(TaskDefinitionRow definition) {
         Move move = ZoneBalance.next(state, census, definition);
         return move == null
@@ -249,25 +249,25 @@ public final class Reconciler {
     }
 
     /**
-     * What is too much, what has failed its health checks, one by one if there is no room for others in its place, then
-     * what has to be replaced.
+     * Surplus tasks first, then unhealthy ones (one at a time if there is no room for replacements), then those that
+     * have to be replaced.
      */
     private Stream<Task> stopCandidates() {
         boolean lacks = service.primary().stalled() ? source != null && source.missing() > 0 : census.missing() > 0;
         boolean stuck = lacks && service.maximum() <= census.alive();
-        int sick = stuck ? Math.max(1, census.replaced()) : census.replaced();
+        int maxUnhealthy = stuck ? Math.max(1, census.replaced()) : census.replaced();
         var order = new StopOrder(state, census, random);
         Stream<Task> surplus = census.excess() == 0 ? Stream.of() : surplus(order);
-        Stream<Task> unhealthy = sick == 0 ? Stream.of() : order.unhealthy();
+        Stream<Task> unhealthy = maxUnhealthy == 0 ? Stream.of() : order.unhealthy();
         Stream<Task> leaving = census.leaving().isEmpty() ? Stream.of() : order.leaving();
-        return Stream.of(surplus, unhealthy.limit(sick), leaving).flatMap(tasks -> tasks);
+        return Stream.of(surplus, unhealthy.limit(maxUnhealthy), leaving).flatMap(tasks -> tasks);
     }
 
     /** By capacity providers, then by zones if they are to be even, then as strategies say. */
     private Stream<Task> surplus(StopOrder order) {
-        List<Task> useless =
+        List<Task> stopOrder =
                 ZoneBalance.mostCrowdedFirst(state, service, order.surplus().toList(), census.sound());
-        return Split.surplus(service.spec().capacityProviderStrategy(), useless, census.sound(), census.excess())
+        return Split.surplus(service.spec().capacityProviderStrategy(), stopOrder, census.sound(), census.excess())
                 .stream();
     }
 

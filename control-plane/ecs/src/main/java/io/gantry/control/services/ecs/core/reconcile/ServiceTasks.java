@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a service that should run and are not stopped. Lost ones are neither healthy nor in the way of others.
+ * The live tasks of a service, grouped for reconciliation. Lost tasks count neither as healthy nor towards the maximum.
  *
  * @param current those of the primary deployment, where they may stay
- * @param sound the current ones that have not failed their health checks
- * @param leaving those that have to be replaced: of earlier deployments, or on draining machines
- * @param draining the draining machines among those of the tasks
+ * @param viable the current ones that have not failed their health checks
+ * @param leaving those that have to be replaced: of earlier deployments, or on draining container instances
+ * @param draining the draining container instances among those of the tasks
  * @param nowMillis the time at which they are counted
  * @param lost those whose worker is lost, and that have not been replaced
- * @param waiting those on draining machines whose turn to be replaced has not come
+ * @param waiting those on draining container instances whose turn to be replaced has not come
  * @param stopping those that were told to stop and have not yet; in no other group
  * @param level the feature level, which decides by which rules they are counted
  */
@@ -72,8 +72,8 @@ public record ServiceTasks(
     /**
      * Counts {@code tasks}, which may hold stopped ones.
      *
-     * @param state tells what else runs on their machines
-     * @param workers their machines as they are by now
+     * @param state tells what else runs on their container instances
+     * @param workers their container instances as they are by now
      */
     public static ServiceTasks of(
             ClusterState state,
@@ -231,12 +231,12 @@ public record ServiceTasks(
 
     /** How many tasks may be started before those that were started have proved healthy. */
     public int startable() {
-        Integer most = atATime();
-        if (most == null) {
+        Integer max = atATime();
+        if (max == null) {
             return Integer.MAX_VALUE;
         }
         long beginning = sound().stream().filter(task -> !healthy(task)).count();
-        return Math.toIntExact(Math.max(0, most - beginning));
+        return Math.toIntExact(Math.max(0, max - beginning));
     }
 
     /** How many tasks a deployment that is under way may start at a time; null for any number. */
@@ -259,7 +259,7 @@ public record ServiceTasks(
         return Math.clamp(service.maximum() - service.desiredCount(), 0, (int) unproved);
     }
 
-    /** Sound tasks beyond the desired count; unhealthy ones are no surplus, but replaced. */
+    /** Viable tasks beyond the desired count; unhealthy ones are not surplus, but are replaced. */
     public int excess() {
         return Math.max(0, sound().size() - unproved() - service.desiredCount());
     }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failed health check from before an outage of the control plane may no longer hold. Until its worker has had time to
- * report, the service only starts tasks in place of those that are gone.
+ * Restricts plans while failed health checks from before a control-plane outage may be stale. Until the worker has had
+ * time to report, the service only starts tasks in place of those that are gone.
  */
 public final class StaleHealth {
     private StaleHealth() {}

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /**
- * Which tasks of a proposal a service may start: no more than the maximum alive, no more of the primary deployment than
- * desired, no more at a time than it may, and of each provider of a strategy no more than its share.
+ * Validates the starts of a plan against the service's limits: the maximum of live tasks, the desired count, the number
+ * of parallel starts, and each capacity provider's share.
  */
 public final class StartBudget {
     private final @Nullable Map<String, Integer> shares;
@@ -22,25 +22,25 @@ public final class StartBudget {
     private int startable;
 
     /**
-     * Counts from a census.
+     * Starts from the service's current tasks.
      *
      * @param alive tasks that go on when those have been stopped that are to be stopped
      * @param moves how many tasks may be started so that others can go, apart from balancing zones
-     * @param fallback providers that may take what has no room with its own; which of them had none is not looked into
+     * @param fallback providers that may take tasks for which their own has no room; that lack of room is not validated
      *     again
      */
-    public StartBudget(ServiceTasks census, int alive, int moves, List<String> fallback) {
+    public StartBudget(ServiceTasks serviceTasks, int alive, int moves, List<String> fallback) {
         this.fallback = List.copyOf(fallback);
-        Service service = census.service();
+        Service service = serviceTasks.service();
         // A deployment that has failed wants no more tasks.
-        this.missing = service.primary().stalled() ? 0 : census.missing();
-        this.room = census.isExclusive() ? census.room() : service.maximum() - alive;
-        this.startable = census.startable();
-        this.moves = ZoneBalance.mayStart(census) ? Integer.MAX_VALUE : moves;
+        this.missing = service.primary().stalled() ? 0 : serviceTasks.missing();
+        this.room = serviceTasks.isExclusive() ? serviceTasks.room() : service.maximum() - alive;
+        this.startable = serviceTasks.startable();
+        this.moves = ZoneBalance.mayStart(serviceTasks) ? Integer.MAX_VALUE : moves;
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();
         this.shares = strategy.isEmpty()
                 ? null
-                : new HashMap<>(Split.of(strategy, census.sound()).next(missing));
+                : new HashMap<>(Split.of(strategy, serviceTasks.sound()).next(missing));
     }
 
     /** Whether the task may be started now. */

@@ -5,8 +5,8 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 
 /**
- * Which tasks of a service may be stopped without falling below its healthy minimum. Both the proposal and its
- * judgement ask it, one task after the other.
+ * Decides which tasks a service may stop without falling below its healthy minimum, one task at a time, for both
+ * planning and validation.
  */
 public final class StopBudget {
     private final ServiceTasks census;
@@ -15,12 +15,13 @@ public final class StopBudget {
     private int running;
     private int excess;
 
-    public StopBudget(ClusterState state, ServiceTasks census) {
-        this.census = census;
-        this.minimum = new HealthyMinimum(census);
-        this.spareAcrossLanes = spareAcrossLanes(state, census);
-        this.running = Math.toIntExact(census.all().filter(ServiceTasks::runs).count());
-        this.excess = census.excess();
+    public StopBudget(ClusterState state, ServiceTasks serviceTasks) {
+        this.census = serviceTasks;
+        this.minimum = new HealthyMinimum(serviceTasks);
+        this.spareAcrossLanes = spareAcrossLanes(state, serviceTasks);
+        this.running =
+                Math.toIntExact(serviceTasks.all().filter(ServiceTasks::runs).count());
+        this.excess = serviceTasks.excess();
     }
 
     /** A revision that a deployment by stages removes keeps the healthy tasks that the service needs. */
@@ -42,12 +43,12 @@ public final class StopBudget {
 
     /** As {@link #allows}, if nothing were protected. */
     boolean affords(Task task) {
-        boolean sound = census.stays(task) && !census.failing(task);
+        boolean viable = census.stays(task) && !census.failing(task);
         boolean counts = census.healthy(task);
-        boolean allowed = (sound ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
+        boolean allowed = (viable ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
                 && (!counts || spareAcrossLanes > 0);
         if (allowed) {
-            excess -= sound ? 1 : 0;
+            excess -= viable ? 1 : 0;
             spareAcrossLanes -= counts ? 1 : 0;
             running -= ServiceTasks.runs(task) ? 1 : 0;
             minimum.stopped(task);

@@ -12,21 +12,21 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Which tasks of a service are stopped first: those that are of the least use, then those without which the others lie
- * best by the service's strategies. Protected ones are never among them.
+ * Orders the tasks of a service for stopping: pending and unhealthy ones first, then those whose removal best suits the
+ * service's placement strategies. Protected tasks are excluded.
  */
 final class StopOrder {
     private final ClusterState state;
     private final ServiceTasks census;
     private final RandomGenerator random;
 
-    StopOrder(ClusterState state, ServiceTasks census, RandomGenerator random) {
+    StopOrder(ClusterState state, ServiceTasks serviceTasks, RandomGenerator random) {
         this.state = state;
-        this.census = census;
+        this.census = serviceTasks;
         this.random = random;
     }
 
-    /** Sound tasks, of which there may be too many. */
+    /** Viable tasks, of which there may be too many. */
     Stream<Task> surplus() {
         return order(census.current(), census.sound());
     }
@@ -46,9 +46,9 @@ final class StopOrder {
                 census.leaving());
     }
 
-    /** Sound tasks, if these were all of them. */
-    Stream<Task> among(List<Task> sound) {
-        return order(sound, sound);
+    /** Viable tasks, as if these were all of them. */
+    Stream<Task> among(List<Task> viable) {
+        return order(viable, viable);
     }
 
     /** Groups beside which the tasks had better not be. */
@@ -58,11 +58,11 @@ final class StopOrder {
                 .avoid();
     }
 
-    private Stream<Task> order(List<Task> standing, List<Task> offered) {
+    private Stream<Task> order(List<Task> counted, List<Task> offered) {
         List<Task> free =
                 offered.stream().filter(task -> !census.isProtected(task)).toList();
         return ScaleIn.order(
-                state, standing, free, leastUseful(), census.service().spec().placementStrategy(), avoid(), random)
+                state, counted, free, leastUseful(), census.service().spec().placementStrategy(), avoid(), random)
                 .stream();
     }
 

@@ -52,23 +52,23 @@ public final class ZoneBalance {
     }
 
     /** Whether tasks may be started beyond the desired count now, as far as the maximum lets us. */
-    public static boolean mayStart(ServiceTasks census) {
-        return isOn(census.service()) && isSettled(census);
+    public static boolean mayStart(ServiceTasks serviceTasks) {
+        return isOn(serviceTasks.service()) && isSettled(serviceTasks);
     }
 
     /** Whether the service has what it wants, no more and no less. */
-    static boolean isSettled(ServiceTasks census) {
-        Service service = census.service();
+    static boolean isSettled(ServiceTasks serviceTasks) {
+        Service service = serviceTasks.service();
         return service.steady()
-                && census.missing() == 0
-                && census.leaving().isEmpty()
-                && census.sound().size() == service.desiredCount();
+                && serviceTasks.missing() == 0
+                && serviceTasks.leaving().isEmpty()
+                && serviceTasks.sound().size() == service.desiredCount();
     }
 
     /** The next step, null if the service is even or has other things to do. */
-    static @Nullable Move next(ClusterState state, ServiceTasks census, TaskDefinitionRow definition) {
-        Service service = census.service();
-        if (!mayStart(census) || state.nowMillis() < service.primary().notBeforeMillis()) {
+    static @Nullable Move next(ClusterState state, ServiceTasks serviceTasks, TaskDefinitionRow definition) {
+        Service service = serviceTasks.service();
+        if (!mayStart(serviceTasks) || state.nowMillis() < service.primary().notBeforeMillis()) {
             return null;
         }
         var constraints = Constraints.of(
@@ -82,12 +82,12 @@ public final class ZoneBalance {
                 && Fit.hasAttributes(worker, footprint)
                 && constraints.meets(worker);
 
-        int room = Math.min(Reconciler.MAX_STARTS, service.maximum() - census.alive());
+        int room = Math.min(Reconciler.MAX_STARTS, service.maximum() - serviceTasks.alive());
         return parts(service).stream()
                 .flatMap(part -> {
                     var subnets = new SubnetSelector(state, service.key().cluster(), part, footprint);
                     Predicate<Worker> usable = suits.and(worker -> subnets.refusal(worker) == null);
-                    return Stream.ofNullable(move(state, census, usable, part, room));
+                    return Stream.ofNullable(move(state, serviceTasks, usable, part, room));
                 })
                 .findFirst()
                 .orElse(null);
@@ -105,16 +105,16 @@ public final class ZoneBalance {
     }
 
     private static @Nullable Move move(
-            ClusterState state, ServiceTasks census, Predicate<Worker> suits, Capacity part, int room) {
+            ClusterState state, ServiceTasks serviceTasks, Predicate<Worker> suits, Capacity part, int room) {
         var usable = new TreeMap<String, Integer>();
         WorkerInZone.zones(
                         state,
-                        census.service().key().cluster(),
+                        serviceTasks.service().key().cluster(),
                         part.launchType(),
                         worker -> worker.connected() && part.has(worker) && suits.test(worker))
                 .forEach(zone -> usable.put(zone, 0));
         var tasks = new TreeMap<>(usable);
-        census.sound().stream()
+        serviceTasks.sound().stream()
                 .filter(task -> Capacity.of(task).equals(part))
                 .flatMap(task -> Stream.ofNullable(zone(state.workers().get(task.worker()))))
                 .forEach(zone -> tasks.merge(zone, 1, Integer::sum));

@@ -1,7 +1,7 @@
 /**
- * What a service should do next. {@link io.gantry.control.services.ecs.core.reconcile.Reconciler} compares what it
- * wants with what it has and proposes the next step; {@link io.gantry.control.services.ecs.core.reconcile.ServiceTasks}
- * is the count that both the proposal and its judgement are made from.
+ * Plans the next step of a service. {@link io.gantry.control.services.ecs.core.reconcile.Reconciler} compares its
+ * desired and actual tasks and proposes the step; {@link io.gantry.control.services.ecs.core.reconcile.ServiceTasks}
+ * groups the tasks for both the proposal and its validation.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.reconcile;

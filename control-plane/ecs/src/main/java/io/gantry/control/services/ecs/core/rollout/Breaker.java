@@ -7,8 +7,9 @@ import software.amazon.awssdk.services.ecs.model.ThresholdConfiguration;
 import software.amazon.awssdk.services.ecs.model.ThresholdType;
 
 /**
- * When a deployment has failed. Until one of its tasks runs, tasks count that do not reach RUNNING; always, those that
- * exit before they are healthy or are replaced because of their health checks.
+ * The settings of a deployment circuit breaker. Tasks that do not reach RUNNING count as failures until one task of the
+ * deployment runs. Tasks that exit before they are healthy, or are replaced because of their health checks, always
+ * count.
  *
  * @param rollsBack whether the service then goes back to what it was
  * @param resets whether a task that becomes healthy resets the count. Without that, tasks that do not start count also
@@ -36,10 +37,10 @@ public record Breaker(boolean on, boolean rollsBack, boolean resets, int thresho
     }
 
     private static int threshold(DeploymentCircuitBreaker breaker, int desired) {
-        ThresholdConfiguration told = breaker.thresholdConfiguration();
-        Integer given = told == null ? null : told.value();
+        ThresholdConfiguration configured = breaker.thresholdConfiguration();
+        Integer given = configured == null ? null : configured.value();
         long value = given == null ? PERCENT : given;
-        ThresholdType type = told == null ? null : told.type();
+        ThresholdType type = configured == null ? null : configured.type();
         if (type == ThresholdType.COUNT) {
             return (int) Math.max(1, value);
         }

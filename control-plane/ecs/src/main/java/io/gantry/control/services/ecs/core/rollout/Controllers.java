@@ -4,8 +4,8 @@ import io.gantry.control.services.ecs.core.state.Service;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who deploys a service, and when that may change. What ECS deploys becomes a task set that serves no more, and the
- * task set that serves becomes what the next deployment of ECS replaces.
+ * Validates a change of a service's deployment controller. ECS's deployment becomes a non-primary task set; in the
+ * other direction, the primary task set becomes what ECS's next deployment replaces.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/update-service-parameters.html">Deployment
  *     controller</a>
@@ -21,7 +21,7 @@ public final class Controllers {
     /**
      * Why a service may not be deployed by another controller now; null if it may, or if it is the one it has.
      *
-     * @param external whether somebody else than ECS is to deploy it
+     * @param external whether the new controller is not ECS
      */
     public static @Nullable String refusal(Service service, boolean external) {
         if (service.external() == external) {

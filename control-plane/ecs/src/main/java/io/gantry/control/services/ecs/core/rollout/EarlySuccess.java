@@ -7,8 +7,8 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.ServiceRevisionCleanup;
 
 /**
- * When a rolling deployment is complete although tasks are missing or earlier ones are left. What is still to do then
- * goes on without it, and its circuit breaker no longer counts.
+ * The criteria by which a rolling deployment completes although tasks are missing or old ones remain. The remaining
+ * work continues afterwards, without the circuit breaker.
  *
  * @param needed so many tasks of the new revision have to be healthy; at least one, if there is to be any
  * @param cleansFirst whether the tasks of earlier revisions have to be gone
@@ -27,8 +27,8 @@ public record EarlySuccess(int needed, boolean cleansFirst) {
                 || (strategy != null && strategy != DeploymentStrategy.ROLLING)) {
             return null;
         }
-        Integer told = criteria.healthyPercent();
-        long percent = told == null ? FULL : told;
+        Integer configured = criteria.healthyPercent();
+        long percent = configured == null ? FULL : configured;
         int share = (int) Math.ceilDiv(desired * percent, (long) FULL);
         return new EarlySuccess(
                 Math.min(desired, Math.max(1, share)),

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.rollout;
 
 /**
- * How the tasks of a service's revisions are.
+ * The readiness of each revision's tasks during a staged deployment.
  *
  * @param greenReady whether the new revision has all of its tasks, and they are healthy; only asked for while tasks are
  *     to come

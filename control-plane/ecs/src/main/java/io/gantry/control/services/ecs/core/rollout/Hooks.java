@@ -12,14 +12,14 @@ import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookAction;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookTargetType;
 
-/** The hooks of a stage. */
+/** Creates, expires and evaluates the lifecycle hooks of a deployment stage. */
 final class Hooks {
     private static final int STANDARD_MINUTES = 1_440;
     private static final long MINUTE_MILLIS = 60_000;
 
     private Hooks() {}
 
-    /** Those to be asked now; on the way back, nobody is asked to decide. */
+    /** The hooks of the current stage; a rollback skips pause hooks. */
     static List<Hook> of(ServiceDeployment row, Staging staging, long nowMillis) {
         var asked = new ArrayList<Hook>();
         List<DeploymentLifecycleHook> configured = row.configuration().lifecycleHooks();
@@ -37,8 +37,8 @@ final class Hooks {
             ServiceDeployment row, Staging staging, DeploymentLifecycleHook hook, int index, long nowMillis) {
         boolean pause = hook.targetType() == DeploymentLifecycleHookTargetType.PAUSE;
         var timeout = hook.timeoutConfiguration();
-        Integer told = timeout == null ? null : timeout.timeoutInMinutes();
-        long minutes = told == null ? STANDARD_MINUTES : told;
+        Integer configured = timeout == null ? null : timeout.timeoutInMinutes();
+        long minutes = configured == null ? STANDARD_MINUTES : configured;
         boolean continues = timeout != null && timeout.action() == DeploymentLifecycleHookAction.CONTINUE;
         return new Hook(
                 id(row, staging, index),

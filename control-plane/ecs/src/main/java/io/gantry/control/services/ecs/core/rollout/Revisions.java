@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /**
- * Which members of a service's configuration belong to its revisions: changing them starts a deployment, and a rollback
- * brings them back. All others take effect at once.
+ * Defines which members of a service's configuration belong to its revisions: changing them starts a deployment, and a
+ * rollback restores them. All others take effect at once.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_UpdateService.html">UpdateService</a>
  */

@@ -11,12 +11,12 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 
 /**
- * The stages of blue/green, linear and canary deployments, one step at a time. A stage does its work, then asks its
- * hooks, then waits.
+ * Advances blue/green, linear and canary deployments, one step at a time. A stage does its work, then calls its hooks,
+ * then bakes.
  *
- * <p>A rollback has no stages of its own: the traffic goes back through the stages by which it came, whose hooks are
- * asked once more with the weights reversed, and then the new revision goes. What a hook says by then changes nothing,
- * as there is nothing else to go back to.
+ * <p>A rollback has no stages of its own: the traffic returns through the same stages, whose hooks are called again
+ * with the weights reversed, and then the new revision is removed. Hook failures are ignored then, as there is nothing
+ * else to roll back to.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-blue-green.html">Blue/green
  *     deployments</a>
@@ -35,11 +35,11 @@ public final class Stages {
     private final Traffic traffic;
     private final long nowMillis;
 
-    private Stages(ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
+    private Stages(ServiceDeployment row, Staging staging, Fleet readiness, Traffic traffic, long nowMillis) {
         this.row = row;
         this.configuration = row.configuration();
         this.staging = staging;
-        this.fleet = fleet;
+        this.fleet = readiness;
         this.traffic = traffic;
         this.nowMillis = nowMillis;
     }
@@ -104,8 +104,8 @@ public final class Stages {
     }
 
     /** What comes next. */
-    public static Step next(ServiceDeployment row, Staging staging, Fleet fleet, Traffic traffic, long nowMillis) {
-        return new Stages(row, staging, fleet, traffic, nowMillis).next();
+    public static Step next(ServiceDeployment row, Staging staging, Fleet readiness, Traffic traffic, long nowMillis) {
+        return new Stages(row, staging, readiness, traffic, nowMillis).next();
     }
 
     private Step next() {
@@ -119,7 +119,7 @@ public final class Stages {
         };
     }
 
-    /** Who cleans up has decided already; protected tasks may take as long as they are. */
+    /** Clean-up has no time limit: the outcome is decided, and protected tasks may delay it. */
     private boolean timesOut() {
         return staging.stage() != Stage.CLEAN_UP;
     }
@@ -230,7 +230,7 @@ public final class Stages {
                 .toList();
     }
 
-    /** When to look again at the latest, in milliseconds since the epoch; 0 for never. */
+    /** The latest time to reconcile again, in milliseconds since the epoch; 0 for never. */
     public static long wakesAt(ServiceDeployment row, Staging staging) {
         return switch (staging.phase()) {
             case WORK -> staging.sinceMillis() + LONGEST_STAGE_MILLIS;

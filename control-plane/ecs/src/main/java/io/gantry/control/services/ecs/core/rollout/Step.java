@@ -2,18 +2,18 @@ package io.gantry.control.services.ecs.core.rollout;
 
 import io.gantry.control.services.ecs.core.state.Staging;
 
-/** What comes next of a deployment by stages. */
+/** The next action of a staged deployment. */
 public sealed interface Step {
 
-    /** Nothing, until something changes. */
+    /** Waits until something changes. */
     record Stay() implements Step {}
 
-    /** It is somewhere else now. */
+    /** Moves to another stage, phase or hook status. */
     record Go(Staging staging) implements Step {}
 
-    /** It has failed and goes back, or stays as it is if it is on its way back already. */
+    /** Fails the deployment, which rolls back unless it already does. */
     record Fail(String reason) implements Step {}
 
-    /** It is complete, or back where it began. */
+    /** Completes the deployment or its rollback. */
     record Finish() implements Step {}
 }

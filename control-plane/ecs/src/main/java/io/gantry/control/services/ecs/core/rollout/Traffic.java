@@ -2,13 +2,10 @@ package io.gantry.control.services.ecs.core.rollout;
 
 import io.gantry.control.services.ecs.core.state.Staging;
 
-/**
- * How traffic moves from one revision to another. The weights that there should be are in {@link Staging}; whoever
- * carries them out looks at them again after each change.
- */
+/** Reports whether the traffic weights that {@link Staging} stores are in effect. */
 public interface Traffic {
 
-    /** Nobody stands before the tasks: the weights are recorded, and hold at once. */
+    /** Nothing routes to the tasks, so the weights are only recorded and apply at once. */
     Traffic HEADLESS = (_, _) -> true;
 
     /** How long the data planes of a load balancer get to apply new weights. */

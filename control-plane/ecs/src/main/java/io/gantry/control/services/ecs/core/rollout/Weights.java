@@ -5,7 +5,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.LinearConfiguration;
 
-/** In which steps the strategies move production traffic. */
+/** Computes the traffic percentages and bake times of the deployment strategies. */
 final class Weights {
     static final double ALL = 100;
 
@@ -22,14 +22,14 @@ final class Weights {
         DeploymentStrategy strategy = configuration.strategy();
         if (strategy == DeploymentStrategy.LINEAR) {
             LinearConfiguration linear = configuration.linearConfiguration();
-            Double told = linear == null ? null : linear.stepPercent();
-            double percent = told == null ? LINEAR_PERCENT : told;
+            Double configured = linear == null ? null : linear.stepPercent();
+            double percent = configured == null ? LINEAR_PERCENT : configured;
             return Math.min(ALL, Math.rint(step * percent * 10) / 10);
         }
         if (strategy == DeploymentStrategy.CANARY && step == 1) {
             CanaryConfiguration canary = configuration.canaryConfiguration();
-            Double told = canary == null ? null : canary.canaryPercent();
-            return told == null ? CANARY_PERCENT : told;
+            Double configured = canary == null ? null : canary.canaryPercent();
+            return configured == null ? CANARY_PERCENT : configured;
         }
         return ALL;
     }
@@ -39,20 +39,20 @@ final class Weights {
         DeploymentStrategy strategy = configuration.strategy();
         if (strategy == DeploymentStrategy.LINEAR) {
             LinearConfiguration linear = configuration.linearConfiguration();
-            Integer told = linear == null ? null : linear.stepBakeTimeInMinutes();
-            return (told == null ? LINEAR_MINUTES : told) * MINUTE_MILLIS;
+            Integer configured = linear == null ? null : linear.stepBakeTimeInMinutes();
+            return (configured == null ? LINEAR_MINUTES : configured) * MINUTE_MILLIS;
         }
         if (strategy == DeploymentStrategy.CANARY) {
             CanaryConfiguration canary = configuration.canaryConfiguration();
-            Integer told = canary == null ? null : canary.canaryBakeTimeInMinutes();
-            return (told == null ? CANARY_MINUTES : told) * MINUTE_MILLIS;
+            Integer configured = canary == null ? null : canary.canaryBakeTimeInMinutes();
+            return (configured == null ? CANARY_MINUTES : configured) * MINUTE_MILLIS;
         }
         return 0;
     }
 
     /** How long both revisions run after the last step. */
     static long lastBakeMillis(DeploymentConfiguration configuration) {
-        Integer told = configuration.bakeTimeInMinutes();
-        return told == null ? 0 : told * MINUTE_MILLIS;
+        Integer configured = configuration.bakeTimeInMinutes();
+        return configured == null ? 0 : configured * MINUTE_MILLIS;
     }
 }

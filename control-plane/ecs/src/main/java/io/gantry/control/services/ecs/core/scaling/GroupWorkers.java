@@ -129,7 +129,7 @@ public record GroupWorkers(
                         .count();
     }
 
-    /** What daemons take of each new machine, judged by the existing ones. */
+    /** The resources that daemons take on each new machine, estimated from the existing ones. */
     Resources daemonResources() {
         return workers.values().stream()
                 .map(worker -> state.aliveOn(worker.id())

@@ -35,14 +35,14 @@ final class Candidate {
         return own[criterion];
     }
 
-    /** Decides between those that are equal. */
+    /** A random value that breaks ties. */
     double chance() {
         return chance;
     }
 
-    void rate(long[] rates, double chanceNow) {
+    void rate(long[] rates, double nextTieBreaker) {
         this.own = rates;
-        this.chance = chanceNow;
+        this.chance = nextTieBreaker;
     }
 
     /** One more task of the group. */

@@ -5,7 +5,7 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 
-/** Room that is kept on machines for tasks that others were stopped for. */
+/** Accounts for the capacity that is reserved on container instances for tasks that preempted others. */
 public final class Claims {
     private Claims() {}
 
@@ -15,8 +15,8 @@ public final class Claims {
         for (Claim claim : worker.claims()) {
             if (claim.holdsFrom(group, priority, nowMillis)) {
                 List<String> gpus = left.freeGpus();
-                int most = Math.min(gpus.size(), claim.footprint().gpus());
-                left = left.reserving(claim.footprint(), gpus.subList(0, most));
+                int gpuCount = Math.min(gpus.size(), claim.footprint().gpus());
+                left = left.reserving(claim.footprint(), gpus.subList(0, gpuCount));
             }
         }
         return left;

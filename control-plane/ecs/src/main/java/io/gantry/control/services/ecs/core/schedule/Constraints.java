@@ -11,11 +11,12 @@ import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * Which machines users want tasks on, and which they do not. They are looked at when a task is placed, not again while
+ * Placement constraints, which exclude container instances. They are evaluated when a task is placed, not again while
  * it runs.
  *
- * @param distinctInstance no two tasks of a group on one machine; as in ECS, one that is about to stop does not count
- * @param memberOf a machine has to meet all of these
+ * @param distinctInstance no two tasks of a group on one container instance; as in ECS, one that is about to stop does
+ *     not count
+ * @param memberOf a container instance has to meet all of these
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-constraints.html">Task
  *     placement constraints</a>
  */
@@ -41,7 +42,7 @@ public record Constraints(boolean distinctInstance, List<Query> memberOf) {
         return new Constraints(distinct, expressions.stream().map(Query::parse).toList());
     }
 
-    /** What a definition asks of machines, and what whoever starts its tasks adds. */
+    /** The constraints of a task definition, plus those of the request or service. */
     public static List<PlacementConstraint> all(TaskDefinition definition, List<PlacementConstraint> added) {
         Stream<PlacementConstraint> own = definition.placementConstraints().stream()
                 .map(each -> PlacementConstraint.builder()
@@ -63,7 +64,7 @@ public record Constraints(boolean distinctInstance, List<Query> memberOf) {
                 .toList();
     }
 
-    /** Whether a machine is a member of all that its tasks have to be on. */
+    /** Whether a container instance matches all {@code memberOf} queries. */
     public boolean meets(Worker worker) {
         for (Query query : memberOf) {
             if (!query.matches(worker)) {
@@ -73,7 +74,7 @@ public record Constraints(boolean distinctInstance, List<Query> memberOf) {
         return true;
     }
 
-    /** Why a task of a group may not go to a machine; null if it may. */
+    /** Why a task of a group may not go to a container instance; null if it may. */
     public @Nullable Reason refusal(Worker worker, String group) {
         if (!meets(worker)) {
             return Reason.CONSTRAINT;

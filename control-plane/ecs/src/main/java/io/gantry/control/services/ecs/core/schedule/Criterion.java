@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategyType;
 
 /**
- * One thing that strategies look at. New tasks go where its number is lowest and tasks are given up where it is
- * highest; what it leaves equal, the next one decides, and chance in the end.
+ * One sort key of the placement strategies. New tasks go where its value is lowest, and scale-in stops tasks where it
+ * is highest. Ties go to the next criterion, and are finally broken at random.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-strategies.html">Task
  *     placement strategies</a>
@@ -26,7 +26,7 @@ sealed interface Criterion {
     /** In words, for explanations. */
     String text();
 
-    /** Even over the values of an attribute: tasks of the group on all machines with the same. */
+    /** Even over the values of an attribute: tasks of the group on all container instances with the same. */
     record SpreadOver(String attribute) implements Criterion {
         @Override
         public String text() {
@@ -34,7 +34,7 @@ sealed interface Criterion {
         }
     }
 
-    /** Something that concerns a machine alone. */
+    /** A criterion whose value depends on one container instance alone. */
     sealed interface Own extends Criterion {
         long of(Worker worker, int ofGroup);
     }
@@ -46,7 +46,7 @@ sealed interface Criterion {
             return here(worker).isEmpty() ? 0 : 1;
         }
 
-        /** Those of the groups that a machine has tasks of. */
+        /** Those of the groups that a container instance has tasks of. */
         List<String> here(Worker worker) {
             return groups.stream()
                     .filter(group -> worker.groups().of(group) > 0)
@@ -72,7 +72,7 @@ sealed interface Criterion {
         }
     }
 
-    /** Even over the machines. */
+    /** Even over the container instances. */
     record SpreadMachines() implements Own {
         @Override
         public long of(Worker worker, int ofGroup) {
@@ -85,7 +85,7 @@ sealed interface Criterion {
         }
     }
 
-    /** Where the least is left of the CPU. */
+    /** Prefers the least free CPU. */
     record PackCpu() implements Own {
         @Override
         public long of(Worker worker, int ofGroup) {
@@ -98,7 +98,7 @@ sealed interface Criterion {
         }
     }
 
-    /** Where the least is left of the memory. */
+    /** Prefers the least free memory. */
     record PackMemory() implements Own {
         @Override
         public long of(Worker worker, int ofGroup) {
@@ -112,9 +112,9 @@ sealed interface Criterion {
     }
 
     /**
-     * What strategies look at, the most important first. Nothing can be told apart after {@code random}. Without
-     * strategies it is what ECS does for services: even over the zones, then over the machines. For RunTask ECS
-     * promises nothing then, so it is the same.
+     * The criteria of the strategies, the most important first; those after {@code random} are ignored. The default is
+     * ECS's for services: spread over zones, then over container instances. RunTask, for which ECS documents no
+     * default, uses the same.
      */
     static List<Criterion> of(List<PlacementStrategy> strategies) {
         if (strategies.isEmpty()) {

@@ -5,7 +5,8 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 
 /**
- * Keeps other tasks from a machine until all managed daemons that belong there run, and so keeps their room too.
+ * Keeps other tasks from a container instance until all managed daemons that belong there run, and so keeps their room
+ * too.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/managed-daemons.html">Managed Daemons: the
  *     daemon task is started first</a>
@@ -19,12 +20,12 @@ public final class DaemonGate {
         this.needs = needs;
     }
 
-    /** The gate of all machines of a cluster. */
+    /** The gate of all container instances of a cluster. */
     public static DaemonGate of(ClusterState state, String cluster) {
         return new DaemonGate(state, ManagedNeed.in(state, cluster));
     }
 
-    /** Whether other tasks may be placed on a machine, as far as daemons are concerned. */
+    /** Whether other tasks may be placed on a container instance, as far as daemons are concerned. */
     public boolean opens(Worker worker) {
         return needs.stream()
                 .allMatch(need -> !need.daemon().key().cluster().equals(worker.cluster())

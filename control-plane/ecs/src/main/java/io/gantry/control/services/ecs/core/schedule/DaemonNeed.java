@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which machines a daemon service wants a task on, and the room that is kept there for tasks that it has not started
- * yet: daemons come before all others.
+ * Selects the container instances on which a daemon service needs a task, and reserves capacity there for tasks that it
+ * has not started yet: daemons come before all other tasks.
  *
  * @param definition of its primary deployment
  * @param constraints of both
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DaemonNeed(Service service, TaskDefinitionRow definition, Constraints constraints) {
 
-    /** What a daemon service and its definition ask of machines. */
+    /** What a daemon service and its definition ask of container instances. */
     public static DaemonNeed of(Service service, TaskDefinitionRow definition) {
         return new DaemonNeed(
                 service,

@@ -7,14 +7,14 @@ import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 /**
- * Tasks that want a place.
+ * A request to place tasks of one kind.
  *
  * @param count how many of the same kind
  * @param group tasks of one group are spread; services have a group of their own
  * @param constraints that were checked when they were given; those of the definition among them
  * @param strategies in the order of their importance; empty for ECS's defaults
  * @param capacity the workers that may be chosen
- * @param preference what is wished beyond what ECS knows
+ * @param preference the placement preferences beyond ECS's
  */
 public record Demand(
         String cluster,
@@ -30,7 +30,7 @@ public record Demand(
         strategies = List.copyOf(strategies);
     }
 
-    /** Tasks for which any machine will do. */
+    /** Tasks for which any container instance will do. */
     public Demand(
             String cluster,
             Footprint footprint,

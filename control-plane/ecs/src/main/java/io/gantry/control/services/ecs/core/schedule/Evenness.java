@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 /**
- * How evenly tasks of a group lie, as their strategies spread them. Each move that makes it better lowers the sum of
- * the squares of what a strategy counts and leaves those before it as they are, so there is an end to such moves.
+ * Decides whether moving a task spreads its group more evenly. An accepted move lowers the sum of the squared task
+ * counts of one strategy and leaves those of earlier strategies unchanged, so rebalancing terminates.
  */
 public final class Evenness {
     private Evenness() {}
 
     /**
-     * Whether tasks lie more evenly when one of a machine is replaced by one on another. Where tasks are packed nothing
-     * is more even than anything else.
+     * Whether tasks lie more evenly when one of a container instance is replaced by one on another. Where tasks are
+     * packed nothing is more even than anything else.
      *
      * @param tasks those that lie there before
      * @param avoid groups that the task had better not come to lie beside
@@ -41,12 +41,7 @@ public final class Evenness {
         for (Criterion criterion : Criterion.of(strategies)) {
             long change = switch (criterion) {
                 case Criterion.SpreadOver(String attribute) -> change(state, tasks, attribute, source, target);
-                case Criterion.SpreadMachines() ->
-                    from.equals(to)
-                            ? 0
-                            : count(tasks, task -> task.worker().equals(to))
-                                    - count(tasks, task -> task.worker().equals(from))
-                                    + 1;
+                case Criterion.SpreadMachines() -> change(tasks, from, to);
                 case Criterion.PackCpu(), Criterion.PackMemory(), Criterion.Avoid _, Criterion.AvoidFailed _ -> 1;
             };
             if (change != 0) {
@@ -56,7 +51,15 @@ public final class Evenness {
         return false;
     }
 
-    /** Machines without the attribute are used last: nothing moves to them. */
+    private static long change(List<Task> tasks, WorkerId from, WorkerId to) {
+        return from.equals(to)
+                ? 0
+                : count(tasks, task -> task.worker().equals(to))
+                        - count(tasks, task -> task.worker().equals(from))
+                        + 1;
+    }
+
+    /** Container instances without the attribute are used last: nothing moves to them. */
     private static long change(ClusterState state, List<Task> tasks, String attribute, Worker from, Worker to) {
         String source = from.attributes().get(attribute);
         String target = to.attributes().get(attribute);

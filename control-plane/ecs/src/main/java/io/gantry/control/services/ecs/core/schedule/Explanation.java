@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all machines of a cluster stand to a demand: what speaks against each, and in which order the others would be
- * chosen. It comes from the filters and criteria that plans come from.
+ * Explains the placement of a demand: why each container instance of a cluster is rejected, and how the others rank. It
+ * uses the planner's own filters and criteria.
  *
- * @param criteria what decides between machines that would do, the most important first
+ * @param criteria what decides between container instances that would do, the most important first
  * @param verdicts those that would do first, in their order; then those that come nearest
  */
 public record Explanation(List<String> criteria, List<Verdict> verdicts) {
@@ -36,7 +36,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
     }
 
     /**
-     * What is said of one machine.
+     * The result for one container instance.
      *
      * @param rank from 1 on, equal for those between which chance decides; 0 if it will not do
      * @param against why it will not do; one sentence of each kind of reason
@@ -49,7 +49,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         }
     }
 
-    /** Machines that were deregistered are left out. */
+    /** Container instances that were deregistered are left out. */
     public static Explanation of(ClusterState state, Demand demand) {
         List<Criterion> criteria = Criterion.forPlacing(state, demand);
         // Which of the equal ones chance would choose is of no interest here.
@@ -139,22 +139,11 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
             case FAILING -> Check.present(worker.failedStarts(), worker.id()).describe(nowMillis);
             case ATTRIBUTE -> unmetAttributes(worker, needed);
             case DAEMON -> "does not run all of its managed daemons yet";
-            case CONSTRAINT ->
-                "is not a member of "
-                        + Constraints.of(demand.constraints()).memberOf().stream()
-                                .filter(query -> !query.matches(worker))
-                                .map(query -> "\"" + query + "\"")
-                                .collect(Collectors.joining(", "));
+            case CONSTRAINT -> "is not a member of " + unmetConstraints(worker, demand);
             case DISTINCT_INSTANCE ->
                 "has %d of the group %s already, and they want machines of their own"
                         .formatted(worker.groups().of(demand.group()), demand.group());
-            case PORTS ->
-                "has the ports "
-                        + needed.ports().stream()
-                                .filter(worker::taken)
-                                .map(HostPort::toString)
-                                .collect(Collectors.joining(", "))
-                        + " taken";
+            case PORTS -> "has the ports " + takenPorts(worker, needed) + " taken";
             case MEMORY ->
                 "has %d MiB of memory free, %d are needed"
                         .formatted(worker.free().memoryMib(), needed.resources().memoryMib());
@@ -165,6 +154,20 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                 "has %d GPUs free, %d are needed".formatted(worker.freeGpus().size(), needed.gpus());
             default -> reason.sentence();
         };
+    }
+
+    private static String unmetConstraints(Worker worker, Demand demand) {
+        return Constraints.of(demand.constraints()).memberOf().stream()
+                .filter(query -> !query.matches(worker))
+                .map(query -> "\"" + query + "\"")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String takenPorts(Worker worker, Footprint needed) {
+        return needed.ports().stream()
+                .filter(worker::taken)
+                .map(HostPort::toString)
+                .collect(Collectors.joining(", "));
     }
 
     private static String unmetAttributes(Worker worker, Footprint needed) {

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a machine must meet to be chosen for a demand, in the order of {@link Reason}. */
+/** Checks whether a container instance is eligible for a demand, in the order of {@link Reason}. */
 final class Filter {
     private final List<Function<Worker, @Nullable Reason>> conditions;
 

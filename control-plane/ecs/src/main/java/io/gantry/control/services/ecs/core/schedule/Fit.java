@@ -7,7 +7,7 @@ import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.Worker;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a task fits on a machine, whoever placed it. */
+/** Checks whether a task fits on a container instance, for both planning and validation. */
 public final class Fit {
 
     private Fit() {}
@@ -59,7 +59,7 @@ public final class Fit {
         return footprint.attributes().stream().allMatch(attribute -> meets(worker, attribute));
     }
 
-    /** A name asks for the attribute; a name with a value refuses machines that say another one. */
+    /** A name asks for the attribute; a name with a value refuses container instances that say another one. */
     static boolean meets(Worker worker, String attribute) {
         int equals = attribute.indexOf('=');
         if (equals < 0) {

@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * GPUs of tasks: how many its containers need, and which ones they get. A GPU belongs to one container.
+ * Counts the GPUs that a task's containers need, and assigns them. A GPU belongs to one container.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs-gpu.html">GPUs</a>
  */

@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.ecs.model.PidMode;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
-/** Derives from a task definition which access to its machine a worker must allow. */
+/** Derives from a task definition which access to its host a worker must allow. */
 public final class HostAccessNeeds {
     private HostAccessNeeds() {}
 
@@ -42,10 +42,12 @@ public final class HostAccessNeeds {
         LinuxParameters linux = container.linuxParameters();
         return Boolean.TRUE.equals(container.privileged())
                 || container.dockerSecurityOptions().stream().anyMatch(HostAccess::isPrivilegedOption)
-                || (linux != null
-                        && (!linux.devices().isEmpty()
-                                || (linux.capabilities() != null
-                                        && !linux.capabilities().add().isEmpty())));
+                || (linux != null && addsDevicesOrCapabilities(linux));
+    }
+
+    private static boolean addsDevicesOrCapabilities(LinuxParameters linux) {
+        return !linux.devices().isEmpty()
+                || (linux.capabilities() != null && !linux.capabilities().add().isEmpty());
     }
 
     private static boolean isHostMount(Volume volume) {

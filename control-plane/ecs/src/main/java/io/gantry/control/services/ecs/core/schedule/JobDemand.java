@@ -7,7 +7,7 @@ import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Job;
 import org.jspecify.annotations.Nullable;
 
-/** What a job that waits asks of the planner and of the judge. */
+/** Converts a waiting job to a demand for the planner, and to launch settings for apply. */
 public final class JobDemand {
     private JobDemand() {}
 

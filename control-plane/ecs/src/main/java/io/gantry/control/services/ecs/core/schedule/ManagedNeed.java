@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which machines a managed daemon wants a task on.
+ * Selects the container instances on which a managed daemon needs a task.
  *
  * @param revision that each of them is to run
  * @param definition of its tasks
  */
 public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDefinitionRow definition) {
 
-    /** What a daemon asks of machines; null for one that is being deleted. */
+    /** What a daemon asks of container instances; null for one that is being deleted. */
     public static @Nullable ManagedNeed of(ClusterState state, ManagedDaemon daemon) {
         ManagedRevision revision = state.managed().revision(daemon.key(), daemon.target());
         TaskDefinitionRow definition =
@@ -38,7 +38,7 @@ public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDe
                 .toList();
     }
 
-    /** The capacity provider that brings a machine to the daemon; null if none does. */
+    /** The capacity provider that brings a container instance to the daemon; null if none does. */
     public @Nullable String provider(Worker worker) {
         return revision.providers().stream()
                 .filter(name -> Capacity.of(Capacity.launchTypeOf(name), name).has(worker))
@@ -46,7 +46,7 @@ public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDe
                 .orElse(null);
     }
 
-    /** Whether a machine is one of the daemon's, in whatever state it is. */
+    /** Whether a container instance is one of the daemon's, in whatever state it is. */
     public boolean suits(Worker worker) {
         return worker.status() != Worker.Status.INACTIVE
                 && provider(worker) != null
@@ -54,8 +54,8 @@ public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDe
     }
 
     /**
-     * Whether a machine is to have a task, whether there is room or not: each that is active, and each that drains only
-     * because a daemon is to be put in order there.
+     * Whether a container instance is to have a task, whether there is room or not: each that is active, and each that
+     * drains only because a daemon is to be put in order there.
      */
     public boolean wants(ClusterState state, Worker worker) {
         return suits(worker)
@@ -63,7 +63,7 @@ public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDe
                 && (worker.status() == Worker.Status.ACTIVE || state.managed().isHeld(worker.cluster(), worker.id()));
     }
 
-    /** Whether a task of the daemon, of whatever revision, runs on a machine and may go on. */
+    /** Whether a task of the daemon, of whatever revision, runs on a container instance and may go on. */
     boolean isMet(ClusterState state, Worker worker) {
         return state.aliveOn(worker.id())
                 .anyMatch(task ->

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the tasks of a demand should go.
+ * The placements chosen for a demand.
  *
  * @param places one worker for each task that found a place
  * @param unplaced how many did not

@@ -18,9 +18,9 @@ public final class Planner {
     private Planner() {}
 
     /**
-     * A proposal from one state. It reserves nothing: whoever applies it checks again. Workers are compared once,
-     * however many tasks they have: all of the cluster, or a {@link Sample} of very many. What is equal is left to
-     * chance, so that nodes that plan at once spread out.
+     * Plans from one state. The plan reserves nothing: apply validates it again. Each worker is compared once, however
+     * many tasks it has: all of the cluster, or a {@link Sample} of a very large one. Ties are broken at random, so
+     * that nodes that plan at once spread out.
      */
     public static Plan plan(ClusterState state, Demand demand, RandomGenerator random) {
         if (demand.count() == 0) {
@@ -56,7 +56,7 @@ public final class Planner {
     }
 
     /**
-     * Whether tasks can go where somebody wants them: one on each of these workers, one after the other.
+     * Checks placements that the caller has chosen: one task on each of these workers, in order.
      *
      * @param wanted workers of the state; one that comes twice is to get two
      */

@@ -20,15 +20,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where tasks that found no room could have that of less important ones: on each machine the fewest, and the least
- * important of them, must go. Only the tasks of a few machines are looked at, those whose services are the least
- * important.
+ * Plans the eviction of lower-priority tasks for tasks that found no room. On each container instance it evicts as few
+ * tasks as it can, of the lowest priority. Only a few instances are examined: those whose services have the lowest
+ * priority.
  *
  * @param evictions one for each task that will have room
  * @param waiting how many more tasks have room made for them already
  */
 public record Preemption(List<Eviction> evictions, int waiting) {
-    /** Tasks for which room is made at a time, so that a mistake does not sweep a cluster. */
+    /** The limit of evictions per plan, so that a mistake cannot empty a cluster. */
     public static final int MOST_AT_ONCE = 10;
 
     private static final int MOST_MACHINES = 32;
@@ -39,7 +39,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         evictions = List.copyOf(evictions);
     }
 
-    /** How many tasks need not be complained about. */
+    /** How many unplaced tasks will get room, and so need no placement failure event. */
     public int helped() {
         return evictions.size() + waiting;
     }
@@ -100,7 +100,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         return room.fits(footprint);
     }
 
-    /** One demand. */
+    /** Finds the evictions for one demand. */
     private static final class Search {
         private final ClusterState state;
         private final Demand demand;
@@ -132,9 +132,9 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         List<Eviction> find(int count) {
             var ranked = new ArrayList<Ranked>();
             state.eachWorkerOf(demand.cluster(), worker -> {
-                int least = leastImportant(worker);
-                if (least < priority() && demand.capacity().has(worker) && wouldDo(worker)) {
-                    ranked.add(new Ranked(worker, least, random.nextDouble()));
+                int lowest = leastImportant(worker);
+                if (lowest < priority() && demand.capacity().has(worker) && wouldDo(worker)) {
+                    ranked.add(new Ranked(worker, lowest, random.nextDouble()));
                 }
             });
             ranked.sort(Comparator.comparingInt(Ranked::least).thenComparingDouble(Ranked::chance));
@@ -142,7 +142,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                     ranked.stream().limit(MOST_MACHINES).map(Ranked::worker).toList(), count);
         }
 
-        /** Whether nothing but room speaks against a machine, and it is large enough. */
+        /** Whether nothing but room speaks against a container instance, and it is large enough. */
         boolean wouldDo(Worker worker) {
             Reason unfit = Fit.unfit(worker, demand.footprint());
             return unfit == null
@@ -155,16 +155,16 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                     && demand.footprint().gpus() <= worker.gpus().size();
         }
 
-        /** The lowest priority that a task of the machine may have, by their groups alone. */
+        /** The lowest priority that a task of the container instance may have, by their groups alone. */
         private int leastImportant(Worker worker) {
-            int least = Integer.MAX_VALUE;
+            int lowest = Integer.MAX_VALUE;
             for (String group : worker.groups().wanted().keySet()) {
-                least = Math.min(least, importance.computeIfAbsent(group, this::importanceOf));
+                lowest = Math.min(lowest, importance.computeIfAbsent(group, this::importanceOf));
             }
-            return least;
+            return lowest;
         }
 
-        /** Of tasks of nobody only a look at them would tell; they may be unimportant. */
+        /** A group without a service counts as 0, as only its tasks' own tags give their priorities. */
         private int importanceOf(String group) {
             ServiceKey key = ServiceKey.ofGroup(demand.cluster(), group);
             if (key == null) {
@@ -174,34 +174,34 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             return service == null || service.daemon() ? Integer.MAX_VALUE : Priority.of(state, service);
         }
 
-        List<Eviction> choose(List<Worker> machines, int count) {
-            var benches = new PriorityQueue<Bench>();
-            for (Worker worker : machines) {
-                var bench = new Bench(this, DaemonNeed.kept(state, daemons, worker));
-                if (bench.look()) {
-                    benches.add(bench);
+        List<Eviction> choose(List<Worker> workers, int count) {
+            var selectors = new PriorityQueue<Bench>();
+            for (Worker worker : workers) {
+                var selector = new Bench(this, DaemonNeed.kept(state, daemons, worker));
+                if (selector.look()) {
+                    selectors.add(selector);
                 }
             }
             var evictions = new ArrayList<Eviction>();
-            while (evictions.size() < count && !benches.isEmpty()) {
-                Bench best = benches.remove();
+            while (evictions.size() < count && !selectors.isEmpty()) {
+                Bench best = selectors.remove();
                 if (!addresses.take(demand, subnets, best.worker)) {
                     continue;
                 }
                 evictions.add(best.evict());
                 if (best.look()) {
-                    benches.add(best);
+                    selectors.add(best);
                 }
             }
             return evictions;
         }
     }
 
-    /** A machine whose tasks are looked at, as it is after what was decided for it so far. */
+    /** Selects the tasks to evict on one container instance, accounting for earlier evictions there. */
     private static final class Bench implements Comparable<Bench> {
-        private static final Comparator<Bench> ORDER = Comparator.comparingInt((Bench bench) -> bench.highest)
-                .thenComparingInt(bench -> bench.victims.size())
-                .thenComparing(bench -> bench.worker.id());
+        private static final Comparator<Bench> ORDER = Comparator.comparingInt((Bench selector) -> selector.highest)
+                .thenComparingInt(selector -> selector.victims.size())
+                .thenComparing(selector -> selector.worker.id());
 
         private final Search search;
         private final Worker worker;
@@ -237,9 +237,9 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                     wanted.memoryMib() / (double) Math.max(1, worker.total().memoryMib()));
         }
 
-        /** Whether one more task can have room here; remembers at whose cost. */
+        /** Selects the victims for one more task; returns false if evictions cannot make it fit. */
         boolean look() {
-            // Where nobody is less important, what will be free is for whoever comes first.
+            // Without a lower-priority task here, no capacity is reserved.
             if (movable.isEmpty() && taken == 0) {
                 return false;
             }

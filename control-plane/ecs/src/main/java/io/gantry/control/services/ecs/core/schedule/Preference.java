@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * What whoever starts tasks wishes beyond what ECS knows.
+ * Placement preferences beyond ECS's, set by tags.
  *
  * @param priority from 0 to 100: less important tasks make room for more important ones
- * @param avoid groups of tasks: machines that have some of them are the last to be chosen
+ * @param avoid groups of tasks: container instances that have some of them are the last to be chosen
  * @param fallback capacity providers that take, in this order, what has no room with its own
  */
 public record Preference(int priority, List<String> avoid, List<String> fallback) {
 
-    /** What nobody has said anything about. */
+    /** The defaults. */
     public static final Preference NONE = new Preference(Priority.USUAL, List.of(), List.of());
 
     public Preference {

@@ -15,10 +15,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Workers in the order in which a chain of criteria chooses them, each choice after what the ones before have changed.
- * Workers that share their values of all attributes that matter form a tier: among them the order does not change with
- * the counts of those values, so the best of all is the best of the heads of the tiers, and a choice costs the
- * logarithm of the number of workers, and the number of tiers.
+ * Ranks workers by a chain of criteria, accounting for earlier choices. Workers with the same values of all spread
+ * attributes form a tier, whose internal order does not depend on the task counts of those values. The best worker is
+ * therefore the best head of a tier, and a choice costs the logarithm of the number of workers plus the number of
+ * tiers.
  */
 final class Ranking {
     /** Lifts what has no value behind everything that has one. */
@@ -30,7 +30,7 @@ final class Ranking {
     private final List<Map<String, Bucket>> buckets = new ArrayList<>();
     private final Map<List<@Nullable String>, Tier> tiers = new LinkedHashMap<>();
 
-    /** Tasks of the group on all machines with one value of an attribute. */
+    /** Tasks of the group on all container instances with one value of an attribute. */
     private static final class Bucket {
         private final long offset;
         private long tasks;

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.schedule;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
 
-/** Why a worker was not chosen. */
+/** The reason why a worker was not chosen. */
 public record Refusal(WorkerId worker, Reason reason) {
 
     /** Reasons from the least to the most nearly satisfied, which is the order of checking. */

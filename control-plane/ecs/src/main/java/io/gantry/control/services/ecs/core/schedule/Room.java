@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is left of a machine, or would be if some of its tasks were gone. It may be less than nothing while more is
- * promised than is free.
+ * The free capacity of a container instance, adjusted for tasks that would start or stop. It is negative while more is
+ * reserved than is free.
  */
 final class Room {
     private int cpuUnits;
@@ -32,7 +32,7 @@ final class Room {
      * What will be left for a task of a priority once those have stopped that are to stop. Room that is kept for tasks
      * that are as important counts as taken, also for those of its own group.
      *
-     * @param alive the tasks of the machine that have not stopped
+     * @param alive the tasks of the container instance that have not stopped
      */
     static Room of(Worker worker, List<Task> alive, int priority, long nowMillis) {
         var room = new Room(worker);

@@ -14,11 +14,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Machines of a very large cluster that chance chooses, so that a task costs no more where there are more machines. The
- * best of hundreds is about as good as the best of thousands.
+ * A random sample of the container instances of a very large cluster, so that the cost of placing a task does not grow
+ * with the cluster. The best of hundreds is about as good as the best of thousands.
  *
- * @param alive tasks of the service that the demand is of, on whichever machines
- * @param size about how many machines there are in it
+ * @param alive tasks of the service that the demand is of, on whichever container instances
+ * @param size about how many container instances there are in it
  * @param all how many the cluster has
  * @see <a href="https://kubernetes.io/docs/concepts/scheduling-eviction/scheduler-perf-tuning/">Scheduler Performance
  *     Tuning of Kubernetes, which does the same</a>
@@ -27,13 +27,13 @@ record Sample(List<Task> alive, int size, int all) {
     private static final int LEAST = 500;
     private static final int FOR_EACH_TASK = 2;
 
-    /** Of so many machines at most one may have a task of the service in the end. */
+    /** Of so many container instances at most one may have a task of the service in the end. */
     private static final int FOR_ONE_OF_SERVICE = 4;
 
-    /** Of so many machines at least one must suit the demand, else the others are looked at too. */
+    /** At least one in this many sampled container instances must be eligible, or else all are searched. */
     private static final int SUITABLE = 4;
 
-    /** Null if all machines of the cluster should be looked at. */
+    /** Null if all container instances of the cluster should be searched. */
     static @Nullable Sample of(ClusterState state, Demand demand) {
         Cluster cluster = state.clusters().get(demand.cluster());
         int all = cluster == null ? 0 : cluster.instances();
@@ -46,11 +46,11 @@ record Sample(List<Task> alive, int size, int all) {
         return alive.size() + demand.count() > all / FOR_ONE_OF_SERVICE ? null : new Sample(alive, size, all);
     }
 
-    /** A plan that is as good as one that knows all machines; null if there may be a better one. */
+    /** A plan that is as good as one that knows all container instances; null if there may be a better one. */
     @Nullable Plan plan(ClusterState state, Demand demand, RandomGenerator random) {
         var search = new Search(state, demand, random);
-        var chance = new SplittableRandom(random.nextLong());
-        BooleanSupplier choice = () -> chance.nextInt(all) < size;
+        var sampler = new SplittableRandom(random.nextLong());
+        BooleanSupplier choice = () -> sampler.nextInt(all) < size;
         if (ServiceKey.ofGroup(demand.cluster(), demand.group()) == null) {
             state.eachWorkerOf(demand.cluster(), choice, search::add);
         } else {

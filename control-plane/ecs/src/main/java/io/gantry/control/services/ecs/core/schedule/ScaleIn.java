@@ -16,16 +16,16 @@ import java.util.random.RandomGenerator;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 /**
- * Which tasks of a group are given up first, so that the others lie as their strategies want: the mirror of placing
- * them. One goes after the other, from the zone or rack with the most, then from the machine with the most, or from the
- * one that then has the most free.
+ * Orders the tasks of a group for scale-in, as the reverse of their placement strategies. Each next task comes from the
+ * zone or rack with the most, then from the container instance with the most, or from the one that then has the most
+ * free.
  */
 public final class ScaleIn {
     private final ClusterState state;
     private final List<Criterion> criteria;
     private final RandomGenerator random;
 
-    /** How many tasks of the group each machine still has. */
+    /** How many tasks of the group each container instance still has. */
     private final Map<WorkerId, Integer> standing = new TreeMap<>();
 
     private final List<Task> order = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class ScaleIn {
     /**
      * Tasks in the order in which they are to be given up.
      *
-     * @param standing all tasks of the group that count
+     * @param counted all tasks of the group that count
      * @param offered those of them that may go
      * @param urgency which of these go first wherever they are
      * @param strategies as they are placed by
@@ -48,7 +48,7 @@ public final class ScaleIn {
      */
     public static List<Task> order(
             ClusterState state,
-            List<Task> standing,
+            List<Task> counted,
             List<Task> offered,
             Comparator<Task> urgency,
             List<PlacementStrategy> strategies,
@@ -58,7 +58,7 @@ public final class ScaleIn {
             return List.of();
         }
         var scaleIn = new ScaleIn(state, Criterion.of(strategies, avoid), random);
-        standing.forEach(task -> scaleIn.standing.merge(task.worker(), 1, Integer::sum));
+        counted.forEach(task -> scaleIn.standing.merge(task.worker(), 1, Integer::sum));
         Map<Task, List<Task>> classes = new TreeMap<>(urgency);
         offered.forEach(task ->
                 classes.computeIfAbsent(task, first -> new ArrayList<>()).add(task));
@@ -66,7 +66,7 @@ public final class ScaleIn {
         return scaleIn.order;
     }
 
-    /** Tasks that are equally urgent; the newest of a machine first. */
+    /** Tasks that are equally urgent; the newest of a container instance first. */
     private void giveUp(List<Task> offered) {
         Map<WorkerId, Deque<Task>> byWorker = new TreeMap<>();
         offered.stream()

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Compares machines for a demand, and then chooses the best for one task after the other. */
+/** Compares container instances for a demand, and then chooses the best for one task after the other. */
 final class Search {
     private final ClusterState state;
     private final Demand demand;
@@ -30,19 +30,19 @@ final class Search {
         this.daemons = DaemonNeed.in(state, demand.cluster());
     }
 
-    /** Machines that have room for a task. */
+    /** Container instances that have room for a task. */
     int found() {
         return found;
     }
 
-    /** Looks at a machine, and counts its tasks of the group for those that it shares values with. */
+    /** Considers a container instance, and adds its tasks of the group to the spread counts. */
     void add(Worker worker) {
         int ofGroup = worker.groups().of(demand.group());
         count(worker, ofGroup);
         add(worker, ofGroup);
     }
 
-    /** Tasks on a machine that takes no more still count where tasks are to be spread. */
+    /** Tasks on a container instance that takes no more still count where tasks are to be spread. */
     void count(Worker worker, int tasks) {
         if (tasks > 0 && belongs(worker)) {
             ranking.count(worker, tasks);
@@ -53,7 +53,7 @@ final class Search {
         return worker.status() == Worker.Status.ACTIVE && demand.capacity().has(worker);
     }
 
-    /** Looks at a machine that has so many tasks of the group, which are counted otherwise. */
+    /** Considers a container instance whose {@code ofGroup} tasks the caller counts separately. */
     void add(Worker worker, int ofGroup) {
         if (!belongs(worker)) {
             return;

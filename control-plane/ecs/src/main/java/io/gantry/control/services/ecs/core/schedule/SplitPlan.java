@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the tasks of a demand should go when the providers of a strategy share them. What finds no place with its
- * provider is not given to another one: it waits, as in ECS, unless whoever starts it wishes that others are tried.
+ * The placements of a demand, divided among the providers of a strategy. A task that finds no place with its provider
+ * waits, as in ECS, unless the demand names fallback providers.
  *
  * @param places in the order of the providers
  * @param unplaced how many found no place
@@ -67,7 +67,7 @@ public record SplitPlan(
         return new SplitPlan(places, unplaced, refusals, empty, shortages);
     }
 
-    /** What one provider has no room for, given to the others that are to be tried. */
+    /** Places the tasks that one provider has no room for on the fallback providers. */
     private static final class Rest {
         private final List<Place> places = new ArrayList<>();
         private final List<Refusal> refusals = new ArrayList<>();

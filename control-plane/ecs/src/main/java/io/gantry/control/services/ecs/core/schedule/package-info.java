@@ -1,7 +1,7 @@
 /**
- * Where tasks go. {@link io.gantry.control.services.ecs.core.schedule.Planner} turns a demand into a plan: it filters
- * machines by what a task needs, then by constraints, and lets strategies choose among those left. Plans are proposals:
- * applying them checks {@link io.gantry.control.services.ecs.core.schedule.Fit} again.
+ * Places tasks on container instances. {@link io.gantry.control.services.ecs.core.schedule.Planner} turns a demand into
+ * a plan: it filters instances by the task's needs and constraints, and ranks the rest by strategies. Plans are
+ * proposals: apply validates them again with {@link io.gantry.control.services.ecs.core.schedule.Fit}.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.schedule;

@@ -2,10 +2,7 @@ package io.gantry.control.services.ecs.core.state;
 
 import java.util.Comparator;
 
-/**
- * What somebody has chosen to have differently in this account. The root user's choice holds for all principals that
- * have made none.
- */
+/** An ECS account setting of one principal. The root user's value applies to all principals that have none. */
 public record AccountSetting(Key key, String value) {
     /** Whether containers wait when what they write is not taken off them fast enough. */
     public static final String LOG_MODE = "defaultLogDriverMode";

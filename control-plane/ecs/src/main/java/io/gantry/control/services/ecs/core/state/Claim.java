@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.core.state;
 
 /**
- * Room of a machine that is made for a task by stopping others of lower priority, and kept until that task comes, so
- * that nobody else is quicker.
+ * Capacity of a container instance that is reserved for a task which preempted lower-priority ones, so that no other
+ * task takes it first.
  *
  * @param group of the task
  * @param footprint what it will take

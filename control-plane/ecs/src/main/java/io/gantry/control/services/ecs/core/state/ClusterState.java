@@ -227,7 +227,7 @@ public record ClusterState(State state) {
                 .takeWhile(key -> key.cluster().equals(cluster));
     }
 
-    /** Active services of a cluster that want a task on each machine, in the order of their names. */
+    /** Active services of a cluster that want a task on each container instance, in the order of their names. */
     public Stream<Service> daemonsOf(String cluster) {
         return daemons()
                 .streamFrom(new ServiceKey(cluster, ""))
@@ -237,8 +237,8 @@ public record ClusterState(State state) {
     }
 
     /**
-     * As {@link #workersOf}, faster where most of all workers are looked at: those of a cluster that has a good part of
-     * them are found by passing the others.
+     * Like {@link #workersOf}, but faster for a cluster with a large share of all workers, for which it scans the table
+     * instead of the index.
      */
     public void eachWorkerOf(String cluster, Consumer<Worker> action) {
         eachWorkerOf(cluster, () -> true, action);

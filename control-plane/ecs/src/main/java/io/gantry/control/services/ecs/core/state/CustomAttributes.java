@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Attributes that users give to machines, beside those by which a machine says what it is and can. */
+/** Defines which attributes of a container instance users may set, and keeps them when it registers again. */
 public final class CustomAttributes {
-    /** As many as ECS lets a machine have. */
+    /** As many as ECS lets a container instance have. */
     public static final int MOST = 10;
 
     private static final String OURS = "gantry.capability.";
@@ -29,8 +29,8 @@ public final class CustomAttributes {
     }
 
     /**
-     * Attributes of a machine that has registered again: agents leave out what users have set meanwhile, so that is
-     * kept. What the machine says itself comes first.
+     * Attributes of a container instance that has registered again: agents leave out what users have set meanwhile, so
+     * that is kept. What the container instance says itself comes first.
      */
     static Map<String, String> kept(Map<String, String> before, Map<String, String> now) {
         var all = new TreeMap<String, String>();

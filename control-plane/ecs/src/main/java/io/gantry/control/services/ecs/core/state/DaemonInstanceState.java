@@ -4,16 +4,16 @@ import io.gantry.common.model.WorkerId;
 import java.util.Comparator;
 
 /**
- * What is special about a managed daemon on one machine; there is no row where nothing is.
+ * The state of a managed daemon on one container instance; there is no row while all values are 0.
  *
- * @param heldSinceMillis since when the machine drains for the daemon's sake, which then is to run there all the same;
- *     0 if it does not
+ * @param heldSinceMillis since when the container instance drains for the daemon's sake, which then is to run there all
+ *     the same; 0 if it does not
  * @param failures tasks in a row that ended by themselves there
  * @param notBeforeMillis when the next one may be started
  */
 public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, long notBeforeMillis) {
 
-    /** A daemon on a machine. */
+    /** A daemon on a container instance. */
     public record Key(ServiceKey daemon, WorkerId worker) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
                 Comparator.comparing(Key::daemon).thenComparing(Key::worker);
@@ -24,7 +24,7 @@ public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, l
         }
     }
 
-    /** A post where nothing is special. */
+    /** The state of an instance without a row. */
     public static DaemonInstanceState quiet(Key key) {
         return new DaemonInstanceState(key, 0, 0, 0);
     }
@@ -37,12 +37,12 @@ public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, l
         return heldSinceMillis == 0 && failures == 0 && notBeforeMillis == 0;
     }
 
-    /** The machine drains from now on; one that does already keeps its time. */
+    /** The container instance drains from now on; one that does already keeps its time. */
     public DaemonInstanceState holding(long nowMillis) {
         return held() ? this : new DaemonInstanceState(key, nowMillis, failures, notBeforeMillis);
     }
 
-    /** The machine is held no longer. */
+    /** The container instance is held no longer. */
     public DaemonInstanceState released() {
         return new DaemonInstanceState(key, 0, failures, notBeforeMillis);
     }
@@ -52,7 +52,7 @@ public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, l
         return new DaemonInstanceState(key, heldSinceMillis, inARow, againMillis);
     }
 
-    /** What has failed there is forgotten. */
+    /** The same with its failures and backoff reset. */
     public DaemonInstanceState forgiven() {
         return new DaemonInstanceState(key, heldSinceMillis, 0, 0);
     }

@@ -32,18 +32,18 @@ public record Deployment(
         imageDigests = imageDigests.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(imageDigests));
     }
 
-    /** How far a roll-out is, in ECS's words. */
+    /** The rollout state, as ECS names it. */
     public enum Rollout {
         IN_PROGRESS,
         COMPLETED,
         FAILED
     }
 
-    /** How far this one is, and the sentence that ECS says of it. */
+    /** The rollout state and its reason. */
     public record Stage(Rollout rollout, @Nullable String reason) {}
 
     /**
-     * What keeps tasks from being started over and over.
+     * The launch backoff and circuit-breaker count of a deployment.
      *
      * @param inARow tasks in a row that never reached RUNNING
      * @param notBeforeMillis no task is started before; grows while tasks keep failing to start
@@ -167,7 +167,7 @@ public record Deployment(
         return with(desired, tasks, failures, new Stage(Rollout.FAILED, why), nowMillis);
     }
 
-    /** It is rolled out once more, with nothing held against it. */
+    /** The same in progress again, with its failure counts reset. */
     public Deployment again(int count, String why, long nowMillis) {
         var begin = new Stage(Rollout.IN_PROGRESS, why);
         return with(count, tasks, Failures.NONE, begin, nowMillis);
@@ -199,7 +199,7 @@ public record Deployment(
         return with(desired, tasks, more, stage, nowMillis);
     }
 
-    /** A task has reached RUNNING: that earlier ones did not no longer holds it up. */
+    /** Resets the launch backoff, as a task has reached RUNNING. */
     public Deployment succeeding() {
         return failing(new Failures(0, 0, failures.counted()));
     }
@@ -209,7 +209,7 @@ public record Deployment(
         return failing(new Failures(0, 0, Math.max(0, failures.counted() - failures.inARow())));
     }
 
-    /** A task has proved healthy: the circuit breaker begins anew. */
+    /** Resets the circuit-breaker count, as a task has become healthy. */
     public Deployment proving() {
         return failing(new Failures(failures.inARow(), failures.notBeforeMillis(), 0));
     }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * When a task is given up because its worker is silent, and whether it is certain to have stopped by then. The delay is
- * fixed at placement; the lease follows {@link Fencing}.
+ * The delay after which a silent worker's task is lost, and whether the task is certain to have stopped by then. The
+ * delay is fixed at placement; the lease follows {@link Fencing}.
  *
  * @param afterMillis how long the worker must have been silent
  * @param kept whether the task goes on if its worker returns before it has been replaced; such a task is not fenced, so

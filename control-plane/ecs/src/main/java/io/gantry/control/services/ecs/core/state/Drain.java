@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a machine is emptied.
+ * The deadline and rate of a container instance's drain.
  *
  * @param beganAtMillis when that was asked for
  * @param deadlineAtMillis when whatever still runs there is stopped; 0 for never

@@ -22,7 +22,7 @@ public enum EcsDeadline implements Deadline.Kind {
     FORGET_SERVICE_DEPLOYMENT,
     /** Forget a deleted capacity provider, by its name. */
     FORGET_CAPACITY_PROVIDER,
-    /** Machines have come to a cluster, by its name: its services look at their zones. */
+    /** Reconcile the balance of a cluster's services, by its name, after its container instances changed. */
     LOOK_AT_ZONES,
     /** The capacity of a container instance, by its id, is taken back. */
     INTERRUPT_WORKER,

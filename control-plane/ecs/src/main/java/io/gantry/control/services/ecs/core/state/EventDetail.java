@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service event means, as data from which EventBridge's events are derived.
+ * The structured content of a service event, from which EventBridge's events are derived.
  *
  * @param reason of a placement failure or of a failed deployment
  * @param taskSet the number of the task set that the action concerns

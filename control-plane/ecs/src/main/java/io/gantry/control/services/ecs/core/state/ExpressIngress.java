@@ -45,8 +45,9 @@ public record ExpressIngress(View view, ServiceKey service) {
     }
 
     private String arn(String prefix) {
-        InstallationIdentity realm = Check.present(view.realm(), "realm");
-        return "arn:aws:elasticloadbalancing:%s:%s:%s/%s".formatted(realm.region(), realm.account(), prefix, id());
+        InstallationIdentity identity = Check.present(view.realm(), "realm");
+        return "arn:aws:elasticloadbalancing:%s:%s:%s/%s"
+                .formatted(identity.region(), identity.account(), prefix, id());
     }
 
     /** The security group of the balancer. */

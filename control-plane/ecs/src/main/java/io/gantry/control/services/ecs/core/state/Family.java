@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.state;
 
 /**
- * What outlives the revisions of a task definition family.
+ * The revision counters of a task definition family, which outlive its revisions.
  *
  * @param lastRevision the highest revision ever given out; never reused
  * @param latestActive the highest ACTIVE revision, or 0

@@ -8,7 +8,10 @@ import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 import software.amazon.awssdk.services.ecs.model.Secret;
 import software.amazon.awssdk.services.ecs.model.UlimitName;
 
-/** The members of a Fargate container with which the engine would act on its host. */
+/**
+ * Rejects or removes the members of a Fargate container definition that would make the container engine act on its
+ * host.
+ */
 public final class FargateConfinement {
     private static final Set<String> LOG_DRIVERS = Set.of("awslogs", "splunk", "awsfirelens");
     private static final String HOST_FILE_OPTION = "splunk-capath";

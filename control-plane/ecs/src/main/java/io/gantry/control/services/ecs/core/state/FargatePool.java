@@ -50,11 +50,11 @@ public final class FargatePool {
 
     /** Whether an account may use a worker. Another account's tasks never run as processes. */
     public static boolean admits(View home, Worker worker, String account) {
-        InstallationIdentity realm = home.realm();
-        if (realm == null || worker.status() == Worker.Status.INACTIVE || !contains(home, worker)) {
+        InstallationIdentity identity = home.realm();
+        if (identity == null || worker.status() == Worker.Status.INACTIVE || !contains(home, worker)) {
             return false;
         }
-        return realm.account().equals(account)
+        return identity.account().equals(account)
                 || (CONTAINERS.equals(worker.attributes().get(ATTRIBUTE))
                         && worker.attributes().containsKey(ACCOUNT_ATTRIBUTE + account));
     }

@@ -10,12 +10,12 @@ import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 
 /**
- * What one task takes of the machine that it is placed on.
+ * The resources, ports and attributes that one task needs from its container instance.
  *
  * @param resources CPU and memory to set aside: the size of the task, else the sum of its containers
  * @param ports fixed host ports; dynamic ones are not counted
- * @param attributes names of attributes that the machine must have, or {@code name=value} for what it must not say
- *     otherwise
+ * @param attributes names of attributes that the container instance must have, or {@code name=value} for what it must
+ *     not say otherwise
  * @param gpus how many GPUs its containers need together
  * @param network the subnets and groups for its network interface; null unless it uses awsvpc
  * @param volume its EBS volume; null if it has none
@@ -65,7 +65,7 @@ public record Footprint(
                 : new Footprint(resources, ports, attributes, gpus, configuration.awsvpcConfiguration(), volume);
     }
 
-    /** The same for a machine that has one more attribute. */
+    /** The same for a container instance that has one more attribute. */
     public Footprint requiring(String attribute) {
         return new Footprint(
                 resources,

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * A tag by which users ask for what ECS has no member for. All keys that begin with {@code gantry:} are ours: one that
- * is not among {@link #ALL} is refused, as is a value that means nothing, or a key on something that it has no meaning
- * for.
+ * A tag that configures a feature for which ECS's requests have no member. The prefix {@code gantry:} is reserved: a
+ * key that is not in {@link #ALL} is rejected, as is an invalid value, or a key on a resource type that does not
+ * support it.
  *
  * @param form what its value must be, in words
  * @param places what it may be put on
@@ -26,7 +26,7 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
     /** The beginning of all keys. */
     public static final String PREFIX = "gantry:";
 
-    /** After which silence of their machine tasks are given up; see {@link DisconnectPolicy}. */
+    /** After which silence of their container instance tasks are given up; see {@link DisconnectPolicy}. */
     public static final GantryTag LOST_AFTER = new GantryTag(
             DisconnectPolicy.TAG,
             "never, or a time from 10s to 24h such as 30s, 5m or 1h",
@@ -142,7 +142,7 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
         return new GantryTag(key, JobTags.form(key), value -> JobTags.isValid(key, value), Set.of(TASK));
     }
 
-    /** What tags are put on; tasks are those of a request to run or start them. */
+    /** The resource types that can have tags; tasks are those of a request to run or start them. */
     public enum Place {
         CLUSTER,
         SERVICE,
@@ -181,7 +181,7 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
         return value == null ? List.of() : TagValues.parts(value);
     }
 
-    /** What is wrong with a tag of somebody; null for nothing. */
+    /** Validates a user's tag; returns the error message, or null if it is valid. */
     public static @Nullable String complaint(Tag tag, Place place) {
         String key = tag.key();
         if (!key.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a worker that should run and have not stopped, counted by group, so that whoever plans need not look at
- * them. Lost tasks are replaced elsewhere and do not count.
+ * Counts a worker's live tasks that should run, by group, so that planners need not read the tasks. Lost tasks are
+ * replaced elsewhere and do not count.
  *
  * @param wanted how many there are of each group, without groups that have none
  * @param running those of them that have reached RUNNING, which ECS calls runningTasksCount

@@ -13,9 +13,9 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * A task that somebody asked more of than to run once, at once. While it waits for a place there is no {@link Task};
- * once placed there is one with the same id, and this row says what is to become of it. A task that never found a place
- * ends here.
+ * A task whose tags ask for waiting, a timeout, retries or a queue. While it waits for placement there is no
+ * {@link Task}; once placed there is one with the same id, and this row tracks its timeout and retries. A job that is
+ * never placed ends in this row.
  *
  * @param containers as they are before anything is known of them
  * @param provision its capacity beyond the launch type; null for nothing special
@@ -39,7 +39,7 @@ public record Job(
         containers = List.copyOf(containers);
     }
 
-    /** How far it is. */
+    /** The stage of a job. */
     public enum Stage {
         WAITING,
         PLACED,
@@ -47,7 +47,7 @@ public record Job(
     }
 
     /**
-     * What was asked for, so that it can be placed at any time, and once more.
+     * The stored request, from which the job can be placed later and retried.
      *
      * @param constraints those of the definition among them
      */
@@ -121,7 +121,7 @@ public record Job(
     }
 
     /**
-     * Its time without a place.
+     * The job's arrival order and waiting period.
      *
      * @param arrival number of the command that brought it: lower ones come first
      * @param notBeforeMillis until then it is held back, as it is run again
@@ -139,7 +139,7 @@ public record Job(
     }
 
     /**
-     * Which run of the same work it is.
+     * One attempt of a job.
      *
      * @param number from 1 on
      * @param failed whether it is known to have failed
@@ -149,7 +149,7 @@ public record Job(
         public static final Attempt FIRST = new Attempt(1, false, false);
     }
 
-    /** Why, in ECS's words, and when. */
+    /** The stop code, reason and time of a job that was never placed. */
     public record End(String code, String reason, long atMillis) {}
 
     /** One that waits for a place from now on. */

@@ -5,10 +5,7 @@ import io.gantry.control.services.ecs.core.state.Job.Stage;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keys of the tables that find jobs by what they belong to. The order of those that wait is the order in which they are
- * placed: what should count more than age has to come before it here.
- */
+/** Keys of the indexes that find jobs by cluster or queue, in order of arrival. */
 public sealed interface JobOf {
 
     TaskId job();

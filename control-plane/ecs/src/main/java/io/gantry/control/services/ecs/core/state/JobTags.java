@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * What the tags of a RunTask request ask for beyond ECS, by which a task becomes a job.
+ * The job settings in the tags of a RunTask request: waiting, timeout, retries and queue.
  *
  * @param waitMillis how long a task may wait for capacity; 0 for not at all
  * @param timeoutMillis how long a task may run; 0 for any time
@@ -135,7 +135,7 @@ public record JobTags(
         return ASKED.contains(tag.key()) || TOLD.contains(tag.key());
     }
 
-    private static long duration(String text, long longest) {
+    private static long duration(String text, long maxMillis) {
         Matcher form = DURATION.matcher(text);
         if (!form.matches()) {
             return 0;
@@ -147,7 +147,7 @@ public record JobTags(
             default -> DAY;
         };
         long millis = Long.parseLong(form.group(1)) * unit;
-        return millis > longest ? 0 : millis;
+        return millis > maxMillis ? 0 : millis;
     }
 
     /** A valid number, else -1. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks that wait for a place or are to be looked after once they have one. */
+/** Reads the jobs of a state: tasks that wait for placement or are supervised while they run. */
 public record Jobs(
         SortedTable<TaskId, Job> rows,
         SortedTable<JobOf.Cluster, Present> byCluster,

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * A managed daemon: one task on each machine of some capacity providers, started there before all others. It is no
- * service, but its tasks are kept under a key of the same form.
+ * A managed daemon: one task on each container instance of some capacity providers, started there before all others. It
+ * is no service, but its tasks are kept under a key of the same form.
  *
  * @param key made by {@link ServiceKey#ofDaemon}
- * @param target number of the revision that each machine is to run
+ * @param target number of the revision that each container instance is to run
  * @param completed number of the revision that was rolled out last as a whole, 0 for none
  * @param ongoing id of the deployment that is under way, or null
  * @param latest id of the deployment that was begun last
@@ -60,7 +60,7 @@ public record ManagedDaemon(
         return status == Status.ACTIVE;
     }
 
-    /** Its machines are to run this revision, which a deployment brings. */
+    /** Its container instances are to run this revision, which a deployment brings. */
     public ManagedDaemon deploying(long revision, ManagedDeployment deployment, long nowMillis) {
         String id = deployment.key().id();
         return next(status, revision, completed, id, id, false, nowMillis);
@@ -71,7 +71,7 @@ public record ManagedDaemon(
         return next(status, completed, completed, ongoing, latest, false, updatedAtMillis);
     }
 
-    /** The deployment has brought its revision to all machines. */
+    /** The deployment has brought its revision to all container instances. */
     public ManagedDaemon rolledOut() {
         return next(status, target, target, null, latest, false, updatedAtMillis);
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Everything about managed daemons but their tasks. */
+/** Reads the tables of managed daemons: definitions, daemons, revisions, deployments and instance states. */
 public record ManagedDaemons(
         SortedTable<TaskDefinitionKey, ManagedDefinition> definitions,
         SortedTable<ServiceKey, ManagedDaemon> daemons,
@@ -39,7 +39,7 @@ public record ManagedDaemons(
                 .map(Map.Entry::getValue);
     }
 
-    /** Posts of a daemon in the order of the machines. */
+    /** The instance states of a daemon, in the order of the container instances' ids. */
     public Stream<DaemonInstanceState> postsOf(ServiceKey daemon) {
         return posts.streamFrom(new DaemonInstanceState.Key(daemon, new WorkerId(0, 0)))
                 .takeWhile(entry -> entry.getKey().daemon().equals(daemon))
@@ -66,10 +66,10 @@ public record ManagedDaemons(
         return revisions.get(new ManagedRevision.Key(daemon, number));
     }
 
-    /** Whether a machine drains for the sake of one of its daemons, and not to lose them. */
+    /** Whether a container instance drains for the sake of one of its daemons, and not to lose them. */
     public boolean isHeld(String cluster, WorkerId worker) {
         return daemonsOf(cluster)
                 .map(daemon -> posts.get(new DaemonInstanceState.Key(daemon.key(), worker)))
-                .anyMatch(post -> post != null && post.held());
+                .anyMatch(instanceState -> instanceState != null && instanceState.held());
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DaemonDeploymentConfiguration;
 
 /**
- * A deployment of a managed daemon: how it came from some revisions to another, or to none.
+ * A deployment of a managed daemon: the change from some revisions to another, or its deletion.
  *
  * @param target number of the revision that it brings; 0 if the daemon is deleted
  * @param sources numbers of the revisions that ran when it began
@@ -26,7 +26,7 @@ public record ManagedDeployment(
         long bakeUntilMillis,
         Breaker breaker,
         @Nullable Rollback rollback) {
-    /** The part of the machines that drain at once unless told otherwise, which ECS tells none. */
+    /** The default percentage of container instances that drain at once; ECS documents none. */
     public static final double DRAIN_PERCENT = 25.0;
 
     private static final long MINUTE_MILLIS = 60_000;
@@ -35,7 +35,7 @@ public record ManagedDeployment(
         sources = List.copyOf(sources);
     }
 
-    /** Where a deployment is, in the words of ECS. */
+    /** The status of a deployment, as ECS names it. */
     public enum Status {
         PENDING,
         IN_PROGRESS,
@@ -79,7 +79,7 @@ public record ManagedDeployment(
     }
 
     /**
-     * When it passed the points of its life, in milliseconds since the epoch; 0 for not yet.
+     * The lifecycle timestamps, in milliseconds since the epoch; 0 for not yet.
      *
      * @param stopped when it was ended before it was through
      */
@@ -94,7 +94,7 @@ public record ManagedDeployment(
     public record Breaker(int failures, int threshold, boolean triggered) {}
 
     /**
-     * The way back.
+     * A rollback of the deployment.
      *
      * @param failures of tasks since it began
      */
@@ -125,11 +125,11 @@ public record ManagedDeployment(
                 null);
     }
 
-    /** How many of so many machines may drain at once. */
-    public static int batch(DaemonDeploymentConfiguration configuration, int machines) {
+    /** How many of so many container instances may drain at once. */
+    public static int batch(DaemonDeploymentConfiguration configuration, int instances) {
         Double percent = configuration.drainPercent();
         double share = (percent == null ? DRAIN_PERCENT : percent) / 100;
-        return Math.max(1, (int) (machines * share));
+        return Math.max(1, (int) (instances * share));
     }
 
     public long bakeMillis() {
@@ -137,7 +137,7 @@ public record ManagedDeployment(
         return minutes == null ? 0 : minutes * MINUTE_MILLIS;
     }
 
-    /** So many failures are too many. */
+    /** The same with another circuit-breaker threshold. */
     public ManagedDeployment tolerating(int threshold) {
         return with(new Breaker(breaker.failures, threshold, breaker.triggered), rollback);
     }
@@ -155,7 +155,7 @@ public record ManagedDeployment(
                 key, target, sources, configuration, status, reason, times, untilMillis, breaker, rollback);
     }
 
-    /** Says why it does not get on, or null. */
+    /** The same with the reason why it is blocked, or with none. */
     public ManagedDeployment noting(@Nullable String note) {
         return with(status, note, times);
     }

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a managed daemon was configured to when one of its deployments began.
+ * The configuration of a managed daemon when one of its deployments began.
  *
  * @param definition of its tasks, a key made by {@link TaskDefinitionKey#ofDaemon}
- * @param providers names of the capacity providers whose machines run it
+ * @param providers names of the capacity providers whose container instances run it
  * @param propagatesTags whether tasks get the tags of the daemon
  * @param managedTags whether tasks get those of ECS
  * @param imageDigests contents to which images are pinned, by the name of the container

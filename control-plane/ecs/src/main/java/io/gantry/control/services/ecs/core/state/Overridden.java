@@ -10,7 +10,7 @@ import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
-/** The definition of one task: what was registered, with what the task's start changed of it. */
+/** Applies a task's overrides to its task definition. */
 public final class Overridden {
 
     private Overridden() {}

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * How important tasks are, from 0 to 100. Where there is no room, more important ones take that of less important ones.
- * A task of a service is as important as its service is now; any other task is as its own tag says; what says nothing
- * is as its cluster says.
+ * Resolves the priority of tasks, from 0 to 100. Where there is no room, higher-priority tasks preempt lower-priority
+ * ones. A service's task has the service's current priority, and any other task that of its own tag; the cluster's tag
+ * is the fallback.
  */
 public final class Priority {
     public static final int USUAL = 50;

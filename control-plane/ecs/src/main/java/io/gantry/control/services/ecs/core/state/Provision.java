@@ -4,7 +4,7 @@ import io.gantry.control.kernel.state.Interned;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was settled about the capacity of a task when it was placed, beyond its launch type.
+ * The capacity provider, platform version and rebalancing flag that a task was placed with.
  *
  * @param provider name of the capacity provider that a strategy chose; null without strategy
  * @param platformVersion of Fargate, such as 1.4.0; null elsewhere

@@ -4,9 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How often something may be done: so many times in any such period. */
+/** A rate limit: at most {@code count} times in any period of {@code perMillis}. */
 public record Rate(int count, long perMillis) {
-    /** How it is written, for those who got it wrong. */
+    /** Describes the syntax in error messages. */
     public static final String FORM = "a number from 1 to 1000 and a time from 1s to 24h such as 1/30s, 2/10m or 20/1h";
 
     private static final int MOST = 1_000;

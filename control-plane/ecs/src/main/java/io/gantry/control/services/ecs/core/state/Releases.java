@@ -4,7 +4,7 @@ import io.gantry.common.table.SortedTable;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What services were and are configured to be, and how they came from one to the other. */
+/** Reads the tables of service revisions and service deployments. */
 public record Releases(
         SortedTable<ServiceRevision.Key, ServiceRevision> revisions,
         SortedTable<ServiceDeployment.Key, ServiceDeployment> deployments) {

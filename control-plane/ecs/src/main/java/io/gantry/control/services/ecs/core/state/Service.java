@@ -21,14 +21,14 @@ public record Service(
         ServiceKey key, Goal goal, Progress progress, List<Tag> tags, long createdAtMillis, long version) {
 
     /**
-     * What users want of it.
+     * The desired state of the service.
      *
      * @param spec what the user configured; without counts, deployments, events and tags
      */
     public record Goal(software.amazon.awssdk.services.ecs.model.Service spec, LifeStatus status, int desiredCount) {}
 
     /**
-     * How it is doing.
+     * The deployments, events and steady state of the service.
      *
      * @param deployments newest first; the first is the PRIMARY one while the service is active
      * @param events newest first, at most {@link #MAX_EVENTS}
@@ -61,7 +61,7 @@ public record Service(
     }
 
     /**
-     * Where the service deployments of a service are.
+     * Tracks the completed revision and the ongoing service deployment.
      *
      * @param completed the revision that was rolled out last as a whole, 0 for none
      * @param ongoing id of the service deployment that is under way, or null
@@ -145,7 +145,7 @@ public record Service(
         return progress.steady();
     }
 
-    /** Whether it wants a task on each machine instead of a number of them. */
+    /** Whether it wants a task on each container instance instead of a number of them. */
     public boolean daemon() {
         return spec().schedulingStrategy() == SchedulingStrategy.DAEMON;
     }
@@ -166,7 +166,7 @@ public record Service(
         return id == null ? null : new ServiceDeployment.Key(key, id);
     }
 
-    /** Whether somebody else than ECS deploys it, by task sets. */
+    /** Whether an external controller or CodeDeploy deploys it, by task sets. */
     public boolean external() {
         DeploymentController controller = spec().deploymentController();
         return codeDeploy() || (controller != null && controller.type() == DeploymentControllerType.EXTERNAL);
@@ -228,8 +228,8 @@ public record Service(
         var configuration = spec().deploymentConfiguration();
         Integer percent = configuration == null ? null : configuration.minimumHealthyPercent();
         long share = percent == null ? DEFAULT_MINIMUM_HEALTHY_PERCENT : percent;
-        long most = keepsVolumes() ? Math.max(0, desiredCount() - 1) : Integer.MAX_VALUE;
-        return (int) Math.min(most, (desiredCount() * share + 99) / 100);
+        long max = keepsVolumes() ? Math.max(0, desiredCount() - 1) : Integer.MAX_VALUE;
+        return (int) Math.min(max, (desiredCount() * share + 99) / 100);
     }
 
     /** How many tasks of a deployment may be started and not be healthy yet; null for any number. */
@@ -327,14 +327,14 @@ public record Service(
         return now == steady() ? this : progressing(progress.steady(now));
     }
 
-    /** A sentence as its events have it. One that names the service itself is complete. */
+    /** Formats a sentence as an event message. One that names the service is left as it is. */
     public String message(String sentence) {
         return sentence.startsWith("service ") || sentence.startsWith("(service ")
                 ? sentence
                 : "(service " + key.name() + ") " + sentence;
     }
 
-    /** Whether it has said the same not long ago, so that it need not be said again. */
+    /** Whether a recent event has the same message, so that it need not be written again. */
     public boolean hasSaid(String sentence, long nowMillis) {
         String message = message(sentence);
         return events().stream()

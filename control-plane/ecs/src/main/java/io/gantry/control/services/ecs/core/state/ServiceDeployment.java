@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
 /**
- * The way of a service from some revisions to another one, described long after it is over.
+ * A service deployment: the change from some revisions to another, kept as history after it ends.
  *
  * @param target the revision that it is to bring
  * @param sources the revisions that had tasks when it began
@@ -82,7 +82,7 @@ public record ServiceDeployment(
         }
     }
 
-    /** How far it is, in ECS's words. */
+    /** The status of a service deployment, as ECS names it. */
     public enum Status {
         PENDING,
         IN_PROGRESS,
@@ -105,7 +105,7 @@ public record ServiceDeployment(
     /**
      * Milliseconds since the epoch; 0 for not yet.
      *
-     * @param stopped when somebody asked for it to stop
+     * @param stopped when a stop was requested
      * @param baking when its tasks were all there, if it has to prove itself for some time
      */
     public record Times(long created, long started, long finished, long stopped, long updated, long baking) {
@@ -135,7 +135,7 @@ public record ServiceDeployment(
     }
 
     /**
-     * What the circuit breaker counted.
+     * The circuit breaker's result.
      *
      * @param threshold 0 if it was off
      * @param tripped whether the deployment failed by it
@@ -144,10 +144,10 @@ public record ServiceDeployment(
         static final Trial NONE = new Trial(0, 0, false);
     }
 
-    /** Where it goes back to and why; {@code revision} is 0 if there is nothing to go back to. */
+    /** The target and reason of a rollback; {@code revision} is 0 if there is nothing to roll back to. */
     public record Rollback(long revision, String reason, long startedAtMillis) {}
 
-    /** How many tasks a revision should have, and had. */
+    /** The desired and actual task counts of a revision. */
     public record Tally(long revision, int desired, TaskCounts tasks) {}
 
     public ServiceDeployment {
@@ -191,7 +191,7 @@ public record ServiceDeployment(
         return with(last, why, times.finished(nowMillis), trial, rollback);
     }
 
-    /** Somebody wants it to end; what follows happens with the next look at the service. */
+    /** Records a stop request, which takes effect when the service is next reconciled. */
     public ServiceDeployment stopping(Status requested, String why, long nowMillis) {
         return with(requested, why, times.stopped(nowMillis), trial, rollback);
     }

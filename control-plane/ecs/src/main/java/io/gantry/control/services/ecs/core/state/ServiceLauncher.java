@@ -3,7 +3,8 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.control.kernel.state.Table;
 
 /**
- * The user or session that created or last updated a service or a daemon. There is no row if an account's own key did.
+ * The launching principal of a service or a daemon: the user or session that created or last updated it. There is no
+ * row if an account's own key did. "Launcher" in this stored name does not mean the {@code gantry} command.
  *
  * @param launchedBy as in {@link TaskOrigin#launchedBy}
  */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
 /**
- * What a service was configured to be when one of its deployments began. A rollback goes back to it; only the contents
- * of its images become known later.
+ * The configuration of a service when one of its deployments began. A rollback restores it; only its image digests are
+ * added later.
  *
  * @param spec the service's configuration at that time
  * @param imageDigests as in {@link Deployment}

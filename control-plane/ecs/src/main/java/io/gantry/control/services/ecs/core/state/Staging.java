@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a blue/green, linear or canary deployment is. Everything that decides what comes next is here, so that any
- * leader goes on where another one stopped.
+ * The progress of a blue/green, linear or canary deployment. It holds everything that determines the next step, so that
+ * a new leader can continue.
  *
  * @param blue the revision that serves, and to which a rollback goes; 0 for none
  * @param step which shift of production traffic is under way or was the last, from 1; 0 before
@@ -42,7 +42,7 @@ public record Staging(
         CLEAN_UP
     }
 
-    /** What is done within a stage, in this order. */
+    /** The phases of a stage, in order. */
     public enum Phase {
         /** What the stage is for: tasks come or go, or traffic moves. */
         WORK,
@@ -57,7 +57,7 @@ public record Staging(
      *
      * @param id the same for all calls of one execution, so that who is called knows repetitions
      * @param index which of the configured hooks it is, from 0
-     * @param pause whether it waits for an operator, instead of calling somebody
+     * @param pause whether it waits for an operator, instead of calling a target
      * @param nextCallMillis when it is to be called next
      * @param expiresAtMillis when it has taken too long
      * @param continues whether the deployment goes on then, instead of back
@@ -73,21 +73,21 @@ public record Staging(
             boolean continues,
             @Nullable String note) {
 
-        public Hook with(HookStatus next, long callMillis, @Nullable String said) {
-            return new Hook(id, index, pause, next, callMillis, expiresAtMillis, continues, said);
+        public Hook with(HookStatus next, long callMillis, @Nullable String nextNote) {
+            return new Hook(id, index, pause, next, callMillis, expiresAtMillis, continues, nextNote);
         }
 
         public Hook with(HookStatus next) {
             return with(next, nextCallMillis, note);
         }
 
-        /** Whether somebody has to be called at that time. */
+        /** Whether the hook's target has to be called at that time. */
         public boolean isDue(long nowMillis) {
             return !pause && status == HookStatus.IN_PROGRESS && nextCallMillis <= nowMillis;
         }
     }
 
-    /** How a hook stands, in ECS's words. */
+    /** The status of a hook, as ECS names it. */
     public enum HookStatus {
         AWAITING_ACTION,
         IN_PROGRESS,

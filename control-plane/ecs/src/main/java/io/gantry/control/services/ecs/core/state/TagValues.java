@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the values of tags are made of. */
+/** Parses the numbers and name lists in tag values. */
 final class TagValues {
     private static final Pattern WHOLE = Pattern.compile("[0-9]{1,9}");
     private static final int MOST_NAMES = 20;
@@ -13,12 +13,12 @@ final class TagValues {
     private TagValues() {}
 
     /** A whole number within limits, both included; null for anything else. */
-    static @Nullable Integer number(String text, int least, int most) {
+    static @Nullable Integer number(String text, int min, int max) {
         if (!WHOLE.matcher(text).matches()) {
             return null;
         }
         int number = Integer.parseInt(text);
-        return number < least || number > most ? null : number;
+        return number < min || number > max ? null : number;
     }
 
     /** What {@code +} separates: ECS knows no commas in the values of tags. */

@@ -1,13 +1,13 @@
 package io.gantry.control.services.ecs.core.state;
 
 /**
- * A resource that users may put tags on; whether there is one is another question.
+ * A reference to a resource that can have tags; the resource need not exist.
  *
  * @param name in the form that {@code kind} says
  */
 public record Taggable(Kind kind, String name) {
 
-    /** What may have tags. */
+    /** The resource types that can have tags. */
     public enum Kind {
         /** By its name. */
         CAPACITY_PROVIDER,

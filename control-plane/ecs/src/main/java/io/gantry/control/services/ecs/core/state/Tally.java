@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many there are of each name, all above zero. An immutable map in arrays: every change copies it, for each machine
- * and task, and whoever plans asks all machines.
+ * An immutable map from names to positive counts. It is stored in arrays, because each task change copies it and
+ * planners query it for every container instance.
  */
 final class Tally extends AbstractMap<String, Integer> {
     private static final Tally NONE = new Tally(new int[0], new String[0], new int[0]);
 
-    /** Those of the names, in ascending order. Whoever asks need not touch other names. */
+    /** The names' hash codes in ascending order, so that a search need not read other names. */
     private final int[] hashes;
 
     /** In the order of themselves where their hashes are equal. */
@@ -31,8 +31,8 @@ final class Tally extends AbstractMap<String, Integer> {
     }
 
     static Tally of(Map<String, Integer> counts) {
-        if (counts instanceof Tally tally) {
-            return tally;
+        if (counts instanceof Tally known) {
+            return known;
         }
         Tally all = NONE;
         for (Map.Entry<String, Integer> each : counts.entrySet()) {
@@ -82,7 +82,7 @@ final class Tally extends AbstractMap<String, Integer> {
         return next;
     }
 
-    /** Copies a part of another one over its own; only while nobody else knows it. */
+    /** Copies a range of another map's arrays; only during construction. */
     private void take(Tally other, int from, int to, int length) {
         System.arraycopy(other.hashes, from, hashes, to, length);
         System.arraycopy(other.names, from, names, to, length);

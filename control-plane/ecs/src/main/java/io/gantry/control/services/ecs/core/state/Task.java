@@ -42,7 +42,7 @@ public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress pr
         return new Task(id, origin, tags, begin, 1);
     }
 
-    /** How far a task or a container is. The order is that of life: it is never walked backwards. */
+    /** The status of a task or a container, in lifecycle order; it never moves back. */
     public enum Status {
         PENDING,
         RUNNING,
@@ -63,7 +63,7 @@ public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress pr
         }
     }
 
-    /** What a container's health check says. ECS shows UNKNOWN where there is no check. */
+    /** The result of a container's health check. ECS shows UNKNOWN where there is no check. */
     public enum Health {
         UNCHECKED,
         UNKNOWN,
@@ -310,7 +310,7 @@ public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress pr
         return new Task(id, origin.with(next), tags, progress, version);
     }
 
-    /** The same task, if it were on another machine. */
+    /** The same task, if it were on another container instance. */
     public Task on(WorkerId other) {
         return new Task(TaskOf.NO_TASK, origin.on(other), tags, progress.protectedUntil(null), version);
     }

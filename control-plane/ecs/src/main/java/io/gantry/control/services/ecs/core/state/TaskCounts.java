@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 
 /**
- * How many tasks somebody has, as ECS counts them; stopped ones do not count.
+ * The task counts of a cluster, container instance or deployment; stopped tasks do not count.
  *
  * @param running tasks whose last status is RUNNING
  * @param pending tasks that have not reached RUNNING

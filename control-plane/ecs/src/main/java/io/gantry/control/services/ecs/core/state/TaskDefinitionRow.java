@@ -16,7 +16,7 @@ public record TaskDefinitionRow(TaskDefinitionKey key, TaskDefinition definition
         return "ACTIVE".equals(definition.statusAsString());
     }
 
-    /** Whether somebody has asked for it to be deleted, and something still refers to it. */
+    /** Whether its deletion was requested and is not complete yet. */
     public boolean goes() {
         return definition.status() == TaskDefinitionStatus.DELETE_IN_PROGRESS;
     }

@@ -4,8 +4,8 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 
 /**
- * Keys of the tables that find tasks by what they belong to. Stopped tasks come after the others, so that however long
- * they are kept nobody who looks for living ones has to pass them.
+ * Keys of the indexes that find tasks by cluster, service or worker. Stopped tasks sort last, so that a scan for live
+ * tasks never passes them.
  */
 public sealed interface TaskOf {
 

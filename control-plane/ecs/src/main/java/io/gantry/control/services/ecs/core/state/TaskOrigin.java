@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /**
- * What was settled when a task was placed.
+ * The properties of a task that are fixed at placement.
  *
  * @param footprint what it has set aside on its worker
  * @param service null for a task started by itself
@@ -19,7 +19,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * @param loss when it is given up because nothing is heard of its worker; null for never
  * @param provision its capacity beyond the launch type; null for nothing special
  * @param attachment its network interface; null unless it uses awsvpc
- * @param launchedBy the user or session that ran it, encoded; null for an account's own key or a service
+ * @param launchedBy the launching principal: the user or session that ran it, encoded; null for an account's own key or
+ *     a service
  */
 public record TaskOrigin(
         String cluster,
@@ -49,7 +50,7 @@ public record TaskOrigin(
         return gpus.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The same on another machine. */
+    /** The same on another container instance. */
     TaskOrigin on(WorkerId other) {
         return with(other, loss);
     }

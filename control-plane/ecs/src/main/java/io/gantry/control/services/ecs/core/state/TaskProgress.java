@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a task is.
+ * The changing part of a task: its status, containers, times and targets.
  *
  * @param stopCode in ECS's words, once it is known why the task stops
  * @param protectedUntil until then its service's scheduler leaves it alone, in milliseconds since the epoch; null for
  *     never, as nearly all tasks are
  * @param lost whether its worker is lost; what runs in its place is not to run beside it
  * @param targets null unless it is, or should be, registered with a load balancer
- * @param reached the earliest status that it may show; null if the other members suffice
+ * @param reached the earliest status that it may show; null if the other components suffice
  */
 public record TaskProgress(
         Status last,

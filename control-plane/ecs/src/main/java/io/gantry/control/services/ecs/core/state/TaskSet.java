@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.ecs.model.ScaleUnit;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * What makes a deployment a task set: tasks of a service that somebody else than ECS deploys. Number, definition and
+ * The part of a deployment that makes it a task set, which an external controller manages. Number, definition and
  * counts are those of the {@link Deployment}.
  *
  * @param spec what was configured: task definition, external id, launch type or strategy, platform and scale
@@ -31,7 +31,7 @@ public record TaskSet(
 
     private static final double IMPRECISION = 1e-9;
 
-    /** What a set is there for, in ECS's words. */
+    /** The status of a task set, as ECS names it. */
     public enum Status {
         /** It serves. */
         PRIMARY,
@@ -51,7 +51,7 @@ public record TaskSet(
         return new TaskSet(spec, Status.ACTIVE, tags, false, nowMillis);
     }
 
-    /** What the tasks of a service become that somebody else is to deploy from now on. */
+    /** The task set that a service's tasks become when an external controller takes over. */
     public static TaskSet of(software.amazon.awssdk.services.ecs.model.Service service, long nowMillis) {
         var spec = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
                 .taskDefinition(service.taskDefinition())

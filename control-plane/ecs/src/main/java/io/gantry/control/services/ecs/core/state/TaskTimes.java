@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
-/** When a task passed the points of its life, in milliseconds since the epoch; 0 for not yet. */
+/** The lifecycle timestamps of a task, in milliseconds since the epoch; 0 for not yet. */
 public record TaskTimes(
         long createdAt,
         long connectivityAt,

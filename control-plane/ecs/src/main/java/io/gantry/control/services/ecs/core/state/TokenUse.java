@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client token was first used for, or what came of a call that may be repeated.
+ * The first use of a client token, or the result of a call that may be retried.
  *
  * @param fingerprint of the request's parameters: another request with the token is a conflict. Empty for a call, whose
  *     token tells its parameters already.
@@ -45,9 +45,9 @@ public record TokenUse(
         return new TokenUse(token, fingerprint, tasks, blocked, definition, worker, taskSet);
     }
 
-    /** The same of a call that has registered a machine. */
-    public TokenUse registered(WorkerId machine) {
-        return new TokenUse(token, fingerprint, tasks, blocked, taskDefinition, machine, taskSet);
+    /** The same of a call that has registered a container instance. */
+    public TokenUse registered(WorkerId instance) {
+        return new TokenUse(token, fingerprint, tasks, blocked, taskDefinition, instance, taskSet);
     }
 
     /** The same of a call that was about tasks, some of which could not be served. */

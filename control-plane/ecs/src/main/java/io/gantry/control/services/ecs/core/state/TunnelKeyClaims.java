@@ -5,7 +5,9 @@ import io.gantry.control.kernel.state.State;
 import java.util.List;
 import java.util.Map;
 
-/** A WireGuard key belongs to the first worker that registers it: peers have one endpoint for each key. */
+/**
+ * Enforces that a WireGuard key belongs to the first worker that registers it: peers have one endpoint for each key.
+ */
 public final class TunnelKeyClaims {
     public static final String TAKEN_MESSAGE =
             "Another container instance has this WireGuard key. Delete network/wireguard.key in this worker's data directory, and restart the worker.";

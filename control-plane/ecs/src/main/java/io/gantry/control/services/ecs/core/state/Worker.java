@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
  * @param version counts changes, as ECS shows it
  * @param interruptAtMillis when its tasks are stopped as its capacity is taken back; 0 for never
  * @param claims room that is made and kept for tasks to come
- * @param drain how it is emptied; null unless somebody said how
+ * @param drain the deadline and rate of its drain; null if none were given
  * @param impairment null unless its agent reports that it cannot run containers
  * @param failedStarts null if there are none; a proxy has those of its own account and region
  */
@@ -34,7 +34,7 @@ public record Worker(
         @Nullable Impairment impairment,
         @Nullable FailedStarts failedStarts) {
 
-    /** By what name EC2 knows the machine, if it is one of EC2. */
+    /** The attribute with the EC2 instance id, if it has one. */
     public static final String INSTANCE_ID_ATTRIBUTE = "gantry.ec2-instance-id";
 
     /** What operators call it. */
@@ -44,20 +44,20 @@ public record Worker(
         claims = List.copyOf(claims);
     }
 
-    /** Whether tasks may be placed on a machine. */
+    /** Decides whether tasks may be placed on the container instance. */
     public enum Status {
         ACTIVE,
         DRAINING,
         INACTIVE
     }
 
-    /** What the agent said of itself when it connected. */
+    /** The versions that the agent reported when it connected. */
     public record AgentVersion(
             @Nullable String version,
             @Nullable String hash,
             @Nullable String docker) {}
 
-    /** A machine that has just registered. */
+    /** A container instance that has just registered. */
     public static Worker registered(WorkerId id, String cluster, WorkerRegistration registration) {
         return new Worker(
                 id,
@@ -78,7 +78,7 @@ public record Worker(
         return registration.attributes();
     }
 
-    /** Its id at EC2 or, as machines need not be there, the last part of its ARN. */
+    /** Its EC2 instance id or, if it has none, the last part of its ARN. */
     public String instanceId() {
         return attributes().getOrDefault(INSTANCE_ID_ATTRIBUTE, id.toString());
     }
@@ -242,8 +242,8 @@ public record Worker(
     /** As it will be with one more task of a group, whichever GPUs that will get. */
     public Worker expecting(Footprint footprint, String group) {
         List<String> gpus = freeGpus();
-        int most = Math.min(gpus.size(), footprint.gpus());
-        WorkerLoad more = load.plus(footprint, gpus.subList(0, most));
+        int gpuCount = Math.min(gpus.size(), footprint.gpus());
+        WorkerLoad more = load.plus(footprint, gpus.subList(0, gpuCount));
         Worker next = next(status, registration, more.with(groups().plus(group)), link);
         return failedStarts == null ? next : next.with(failedStarts.duringTrial());
     }
@@ -338,8 +338,8 @@ public record Worker(
     }
 
     /**
-     * The same machine, registered once more with what it is now. Its tasks keep what they have, even if it should now
-     * have less, and it keeps its custom attributes.
+     * The same container instance, registered once more with what it is now. Its tasks keep what they have, even if it
+     * should now have less, and it keeps its custom attributes.
      */
     public Worker reregistered(WorkerRegistration now) {
         return next(status, registration.renewed(now), load, link);

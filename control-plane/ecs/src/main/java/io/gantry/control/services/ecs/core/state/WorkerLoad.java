@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What the tasks of a worker take of it.
+ * The resources, ports and GPUs that a worker's tasks reserve, and their counts.
  *
  * @param used what placed tasks have set aside and not yet given back
  * @param usedPorts fixed host ports of those tasks
- * @param usedGpus ids of GPUs of those tasks, also of some that the machine no longer has
+ * @param usedGpus ids of GPUs of those tasks, also of some that the container instance no longer has
  * @param groups how many of its tasks are of which group
  */
 public record WorkerLoad(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /**
- * What a machine has said that it is.
+ * The attributes and resources that a container instance registered with.
  *
  * @param attributes by name; an attribute without value has the empty string
  * @param reservedPorts ports that are taken by others than tasks
@@ -33,7 +33,7 @@ public record WorkerRegistration(
         gpus = List.copyOf(gpus);
     }
 
-    /** As the same machine has registered now; it keeps its tags and custom attributes. */
+    /** As the same container instance has registered now; it keeps its tags and custom attributes. */
     WorkerRegistration renewed(WorkerRegistration now) {
         return new WorkerRegistration(
                 CustomAttributes.kept(attributes, now.attributes),

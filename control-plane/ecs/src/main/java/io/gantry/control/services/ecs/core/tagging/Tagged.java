@@ -69,15 +69,12 @@ public record Tagged(List<Tag> tags, @Nullable Refused refusal) {
     }
 
     private static Tagged of(@Nullable Task row) {
-        return row == null
-                ? unknown()
-                : new Tagged(
-                        row.tags(),
-                        row.alive()
-                                ? null
-                                : new Refused(
-                                        Cause.INVALID_PARAMETER,
-                                        "The specified task is stopped. Specify a running task and" + " try again."));
+        return row == null ? unknown() : new Tagged(row.tags(), row.alive() ? null : taskStopped());
+    }
+
+    private static Refused taskStopped() {
+        return new Refused(
+                Cause.INVALID_PARAMETER, "The specified task is stopped. Specify a running task and" + " try again.");
     }
 
     private static Tagged of(@Nullable TaskDefinitionRow row) {

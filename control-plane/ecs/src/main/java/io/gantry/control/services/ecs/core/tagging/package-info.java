@@ -1,6 +1,6 @@
 /**
- * Which resources have tags, and which of them may be given others.
- * {@link io.gantry.control.services.ecs.core.tagging.Tagged} finds both in a state. The API and the judge share it.
+ * Finds the tags of ECS resources, and whether they may be changed. The API and validation at apply share
+ * {@link io.gantry.control.services.ecs.core.tagging.Tagged}.
  */
 @NullMarked
 package io.gantry.control.services.ecs.core.tagging;

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes to custom attributes of machines: all that a command says, or nothing. */
+/** Sets and deletes custom attributes of container instances; a command applies all its changes or none. */
 final class AttributeEdits {
     private final Transaction edit;
     private final Map<WorkerId, Map<String, String>> changed = new TreeMap<>();

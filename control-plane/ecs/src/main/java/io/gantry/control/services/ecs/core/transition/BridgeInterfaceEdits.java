@@ -37,7 +37,10 @@ final class BridgeInterfaceEdits {
         this.tasksOf = tasksOf;
     }
 
-    /** Reconciles a member's own tasks, or those of all members if it has entered or left a VPC. */
+    /**
+     * Reconciles a Service Connect member's own tasks, or those of all Service Connect members if it has entered or
+     * left a VPC.
+     */
     void reconcile(@Nullable ServiceConnectMember before, ServiceConnectMember after) {
         if (servedVpcs(after).equals(before == null ? Set.of() : servedVpcs(before))) {
             reconcileTasks(after);
@@ -47,24 +50,27 @@ final class BridgeInterfaceEdits {
     }
 
     /** Pairs of a namespace and a VPC. */
-    private static Set<List<String>> servedVpcs(ServiceConnectMember member) {
+    private static Set<List<String>> servedVpcs(ServiceConnectMember connectMember) {
         var pairs = new HashSet<List<String>>();
-        for (Revision revision : member.revisions()) {
+        for (Revision revision : connectMember.revisions()) {
             revision.instances().forEach(each -> pairs.add(List.of(revision.namespaceId(), each.vpcId())));
         }
         return pairs;
     }
 
-    private void reconcileTasks(ServiceConnectMember member) {
-        for (Task task : tasksOf.apply(edit.service(member.service()))
+    private void reconcileTasks(ServiceConnectMember connectMember) {
+        for (Task task : tasksOf.apply(edit.service(connectMember.service()))
                 .filter(BridgeTasks::includes)
                 .toList()) {
-            Revision revision = member.revision(task.deployment());
+            Revision revision = connectMember.revision(task.deployment());
             if (revision != null
                     && !reconcileTask(
                             task, serversByNamespace.computeIfAbsent(revision.namespaceId(), this::servers))) {
                 // Aligned, so that all failures of a service share one deadline.
-                edit.due(RETRY_MILLIS - edit.nowMillis % RETRY_MILLIS, EcsDeadline.LOOK_AT_SERVICE, member.service());
+                edit.due(
+                        RETRY_MILLIS - edit.nowMillis % RETRY_MILLIS,
+                        EcsDeadline.LOOK_AT_SERVICE,
+                        connectMember.service());
             }
         }
     }

@@ -10,14 +10,14 @@ import io.gantry.control.services.ecs.core.state.TokenUse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that clients repeat because an answer was lost. What has changed something is not done again but answered
- * again; what was refused has changed nothing, so it is judged anew.
+ * Deduplicates calls that clients retry because a reply was lost. A call that changed the state gets its stored reply;
+ * a rejected call changed nothing, so it is validated again.
  */
 final class CallEdits {
     /** Longer than SDKs go on with one call: three attempts of a minute, and pauses of 20 s. */
     static final long KEPT_MILLIS = 5L * 60 * 1000;
 
-    /** Rows of one minute are forgotten together: a look for each would double the log. */
+    /** Rows expire together each minute: a deadline at its own time for each would double the log. */
     private static final long MINUTE_MILLIS = 60_000;
 
     private final Transaction edit;

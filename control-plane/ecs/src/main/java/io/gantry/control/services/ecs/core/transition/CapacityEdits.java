@@ -151,7 +151,7 @@ final class CapacityEdits {
         return Transaction.done();
     }
 
-    /** Looks at all living tasks, which nothing but this rare change has to do. */
+    /** Scans all live tasks, which only this rare change has to do. */
     private boolean isUsed(String cluster, List<String> providers) {
         boolean byServices = edit.before
                 .servicesOf(cluster)

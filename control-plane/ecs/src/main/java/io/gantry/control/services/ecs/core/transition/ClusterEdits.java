@@ -102,7 +102,7 @@ final class ClusterEdits {
         return Transaction.done();
     }
 
-    /** One that was made and deleted anew meanwhile has a later look of its own. */
+    /** A cluster that was created and deleted again meanwhile has a later deadline of its own. */
     void forget(String name) {
         Cluster cluster = edit.clusterRows().get(name);
         if (cluster != null && !cluster.active() && cluster.deletedAtMillis() + KEPT_MILLIS <= edit.nowMillis) {

@@ -48,7 +48,7 @@ final class ControllerEdits {
     }
 
     /**
-     * Somebody else deploys it from now on: what ECS has deployed is a task set that does not serve, so that it can be
+     * Hands the service to an external controller: ECS's deployment becomes a non-primary task set, so that it can be
      * deleted. Under CodeDeploy it is the primary task set.
      */
     Service handedOver(Service before, Service after) {

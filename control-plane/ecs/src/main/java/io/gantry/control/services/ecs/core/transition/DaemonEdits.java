@@ -19,9 +19,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Changes to services that want a task on each machine. */
+/** Maintains the desired count of daemon services, and validates their plans. */
 final class DaemonEdits {
     private final Transaction edit;
 
@@ -43,7 +44,7 @@ final class DaemonEdits {
         edit.daemons().remove(key);
     }
 
-    /** Machines have come, gone or changed: what daemons want of them has to be looked at. */
+    /** Reconciles all daemons of a cluster, after its container instances have changed. */
     void lookAll(String cluster) {
         edit.before.daemonsOf(cluster).map(Service::key).forEach(edit::touch);
         edit.managed().lookAll(cluster);
@@ -55,7 +56,7 @@ final class DaemonEdits {
         return definition == null ? Set.of() : Daemons.wanted(edit.before, service, definition);
     }
 
-    /** The desired count of a daemon follows from the machines. */
+    /** The desired count of a daemon follows from the container instances. */
     private void count(Service service, int desired) {
         long now = edit.nowMillis;
         if (desired != service.desiredCount() || desired != service.primary().desired()) {
@@ -68,26 +69,26 @@ final class DaemonEdits {
     }
 
     /**
-     * Judges a plan that was made from the service as it is.
+     * Validates and applies a plan that was made from the service's current version.
      *
      * @param stop how a task of the service is stopped
      */
-    Reply commit(CommitPlan plan, ServiceTasks census, Consumer<Task> stop, ServiceEventWriter diary) {
+    Reply commit(CommitPlan plan, ServiceTasks serviceTasks, Consumer<Task> stop, ServiceEventWriter events) {
         ServiceKey key = plan.service();
         Set<WorkerId> wanted = wanted(edit.service(key));
         count(edit.service(key), wanted.size());
-        List<Task> stopped = judgeStops(plan, census, wanted);
+        List<Task> stopped = judgeStops(plan, serviceTasks, wanted);
         var refused = new ArrayList<TaskId>();
-        List<TaskId> started = judgeStarts(plan, census, wanted, refused);
+        List<TaskId> started = judgeStarts(plan, serviceTasks, wanted, refused);
         stopped.forEach(stop);
-        census.lost().forEach(new LossEdits(edit)::giveUp);
-        diary.planned(census, started, stopped, plan);
+        serviceTasks.lost().forEach(new LossEdits(edit)::giveUp);
+        events.planned(serviceTasks, started, stopped, plan);
         edit.touch(key);
         return new EcsReply.Started(started, refused);
     }
 
-    private List<Task> judgeStops(CommitPlan plan, ServiceTasks census, Set<WorkerId> wanted) {
-        var stops = new DaemonStops(census, wanted::contains, Daemons.busy(edit.before));
+    private List<Task> judgeStops(CommitPlan plan, ServiceTasks serviceTasks, Set<WorkerId> wanted) {
+        var stops = new DaemonStops(serviceTasks, wanted::contains, Daemons.busy(edit.before));
         return plan.stops().stream()
                 .flatMap(id -> Stream.ofNullable(edit.taskRows().get(id)))
                 .filter(task -> plan.service().equals(task.service()))
@@ -96,22 +97,18 @@ final class DaemonEdits {
                 .toList();
     }
 
-    /** One task on each machine, also while an earlier one is still about to stop there. */
-    private List<TaskId> judgeStarts(CommitPlan plan, ServiceTasks census, Set<WorkerId> wanted, List<TaskId> refused) {
+    /** One task on each container instance, also while an earlier one is still about to stop there. */
+    private List<TaskId> judgeStarts(
+            CommitPlan plan, ServiceTasks serviceTasks, Set<WorkerId> wanted, List<TaskId> refused) {
         Service service = edit.service(plan.service());
         var free = new HashSet<>(wanted);
         edit.before.aliveOf(plan.service()).map(Task::worker).forEach(free::remove);
+        Predicate<Start> place = start -> edit.tasks()
+                .place(service.key().cluster(), service.primary().taskDefinition(), plan.launch(), start, service);
         var started = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {
-            boolean placed = started.size() < census.startable()
-                    && free.contains(start.worker())
-                    && edit.tasks()
-                            .place(
-                                    service.key().cluster(),
-                                    service.primary().taskDefinition(),
-                                    plan.launch(),
-                                    start,
-                                    service);
+            boolean placed =
+                    started.size() < serviceTasks.startable() && free.contains(start.worker()) && place.test(start);
             if (placed) {
                 free.remove(start.worker());
             }

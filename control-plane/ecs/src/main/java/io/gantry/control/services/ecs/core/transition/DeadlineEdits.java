@@ -12,7 +12,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 
-/** What happens when deadlines pass. */
+/** Dispatches the ECS deadlines that have passed. */
 final class DeadlineEdits {
 
     private final Transaction edit;

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forgets deleted revisions of task definitions once nothing refers to them any more: no task that has not stopped, and
- * no service, be it by a deployment or because a rollback would go back there.
+ * Removes deleted task definition revisions once nothing refers to them: no live task, and no service, either by a
+ * deployment or as a rollback target.
  *
- * <p>They are looked at together, each minute, so that all tasks are passed once and not for each.
+ * <p>They are checked together each minute, so that the tasks are scanned once and not for each revision.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_DeleteTaskDefinitions.html">DeleteTaskDefinitions</a>

@@ -8,7 +8,7 @@ import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the circuit breaker or an alarm fails a deployment, as the parts of ECS's messages.
+ * The reason why the circuit breaker or an alarm fails a deployment, as the parts of ECS's messages.
  *
  * @param trial what the service deployment records of its circuit breaker
  */

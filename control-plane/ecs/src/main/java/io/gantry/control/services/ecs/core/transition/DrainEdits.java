@@ -11,7 +11,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 
-/** Machines that are emptied with a deadline, or at a pace. */
+/** Drains container instances with a deadline or a rate limit. */
 final class DrainEdits {
     private static final String CODE = "TerminationNotice";
 
@@ -49,7 +49,7 @@ final class DrainEdits {
         }
     }
 
-    /** The turn of some more tasks has come. */
+    /** Reconciles the services of a draining container instance, as more of its tasks may move. */
     void look(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         Drain drain = worker == null ? null : worker.drain();
@@ -64,7 +64,7 @@ final class DrainEdits {
         lookAgain(id, drain);
     }
 
-    /** Nothing happens if the machine was made ACTIVE again, or has more time by now. */
+    /** Nothing happens if the container instance was made ACTIVE again, or has more time by now. */
     void end(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         Drain drain = worker == null ? null : worker.drain();

@@ -18,15 +18,15 @@ final class EarlyEdits {
     /**
      * Whether the primary deployment of the service is complete although there is still something to do for it.
      *
-     * @param census of the service, which is only asked for if it matters
+     * @param serviceTasks of the service; computed only if needed
      */
-    boolean hasSucceeded(Service service, Supplier<ServiceTasks> census) {
+    boolean hasSucceeded(Service service, Supplier<ServiceTasks> serviceTasks) {
         EarlySuccess criteria = releases.earlySuccess(service);
         Deployment primary = service.primary();
         return criteria != null
                 && primary.rollout() == Rollout.IN_PROGRESS
                 && primary.running() >= criteria.needed()
-                && census.get().healthyOf(primary) >= criteria.needed()
+                && serviceTasks.get().healthyOf(primary) >= criteria.needed()
                 && !releases.bakes(service)
                 && !(criteria.cleansFirst() && service.deployments().size() > 1);
     }

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops tasks to make room for more important ones, and keeps that room for them. Each proposal is judged as things are
- * now: none of the victims is protected, a daemon or as important, and with them gone the other task fits.
+ * Preempts tasks for higher-priority ones, and reserves the freed capacity for those. Each eviction is validated
+ * against the current state: no victim is protected, a daemon or of equal or higher priority, and the new task fits
+ * once they are gone.
  */
 final class EvictionEdits {
     private static final String CODE = "ServiceSchedulerInitiated";
@@ -50,16 +51,16 @@ final class EvictionEdits {
     }
 
     /**
-     * Carries out what still holds.
+     * Applies the evictions that are still valid.
      *
-     * @param most how many tasks may have room made for them
+     * @param maxEvictions how many tasks may have room made for them
      * @return the tasks that stop
      */
-    List<TaskId> judge(String cluster, Launch launch, int priority, List<Eviction> evictions, int most) {
+    List<TaskId> judge(String cluster, Launch launch, int priority, List<Eviction> evictions, int maxEvictions) {
         var stopped = new ArrayList<TaskId>();
         int made = 0;
         for (Eviction eviction : evictions) {
-            if (made >= Math.min(most, Preemption.MOST_AT_ONCE)) {
+            if (made >= Math.min(maxEvictions, Preemption.MOST_AT_ONCE)) {
                 break;
             }
             List<Task> victims = victims(cluster, launch, priority, eviction);
@@ -108,7 +109,7 @@ final class EvictionEdits {
     }
 
     private void keep(WorkerId id, List<Task> victims, Launch launch, int priority) {
-        long patience = Stream.concat(alive(id).stream().filter(task -> !task.wanted()), victims.stream())
+        long stopMillis = Stream.concat(alive(id).stream().filter(task -> !task.wanted()), victims.stream())
                 .mapToLong(this::stopMillis)
                 .max()
                 .orElse(0);
@@ -116,22 +117,23 @@ final class EvictionEdits {
         var claims = new ArrayList<>(worker.claims());
         claims.removeIf(claim -> claim.untilMillis() <= edit.nowMillis);
         claims.add(
-                new Claim(launch.group(), launch.footprint(), priority, edit.nowMillis + PATIENCE_MILLIS + patience));
+                new Claim(launch.group(), launch.footprint(), priority, edit.nowMillis + PATIENCE_MILLIS + stopMillis));
         edit.workerRows().put(id, worker.claimed(claims));
     }
 
     private long stopMillis(Task task) {
         TaskDefinitionRow row = edit.taskDefinitionRows().get(task.taskDefinition());
-        return row == null
-                ? 0
-                : 1_000L
-                        * row.definition().containerDefinitions().stream()
-                                .mapToInt(each -> Objects.requireNonNullElse(each.stopTimeout(), STOP_SECONDS))
-                                .max()
-                                .orElse(0);
+        if (row == null) {
+            return 0;
+        }
+        int seconds = row.definition().containerDefinitions().stream()
+                .mapToInt(each -> Objects.requireNonNullElse(each.stopTimeout(), STOP_SECONDS))
+                .max()
+                .orElse(0);
+        return 1_000L * seconds;
     }
 
-    /** A task of a group has come to a machine: room that was kept for one is kept no longer. */
+    /** A task of a group has come to a container instance: room that was kept for one is kept no longer. */
     static Worker arrived(Worker worker, String group) {
         if (worker.claims().isEmpty()) {
             return worker;

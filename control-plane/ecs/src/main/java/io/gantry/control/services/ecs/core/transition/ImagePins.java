@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.VersionConsistency;
 
 /**
- * Which images a deployment should keep as its first task has found them.
+ * Pins the images of a deployment to the digests that its first task reports.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-ecs.html#deployment-container-image-stability">Container
@@ -70,7 +70,7 @@ final class ImagePins {
         return found;
     }
 
-    /** An image that is named by its content cannot change, and the machine itself is no image. */
+    /** An image that is named by digest cannot change, and a host process has no image. */
     private static boolean isPinned(ContainerDefinition container, String name) {
         return container.name().equals(name)
                 && container.versionConsistency() != VersionConsistency.DISABLED

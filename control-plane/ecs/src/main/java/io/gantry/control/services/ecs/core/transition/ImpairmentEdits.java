@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Records that a worker is impaired, and frees services of the tasks that it cannot start. */
 final class ImpairmentEdits {
-    /** An engine that is only slow for a moment keeps the tasks that it is starting. */
+    /** A container engine that is only slow for a moment keeps the tasks that it is starting. */
     private static final long PENDING_GRACE_MILLIS = 30_000;
 
     private final Transaction edit;
@@ -58,7 +58,7 @@ final class ImpairmentEdits {
         }
     }
 
-    /** Has a service look again when an impaired worker is overdue with a stop. */
+    /** Reconciles a service again when an impaired worker is overdue with a stop. */
     void stopping(Task task) {
         Worker worker = edit.workerRows().get(task.worker());
         ServiceKey service = task.service();

@@ -9,7 +9,7 @@ import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 
-/** Machines whose capacity is taken back, as spot capacity is. */
+/** Drains interrupted container instances, such as spot capacity, and stops their tasks when the notice ends. */
 final class InterruptionEdits {
     private static final String CODE = "SpotInterruption";
     private static final String REASON = "Your Spot Task was interrupted.";
@@ -47,7 +47,7 @@ final class InterruptionEdits {
         }
     }
 
-    /** Nothing happens if the machine was made ACTIVE again, or is to be interrupted later. */
+    /** Nothing happens if the container instance was made ACTIVE again, or is to be interrupted later. */
     void end(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         if (worker == null

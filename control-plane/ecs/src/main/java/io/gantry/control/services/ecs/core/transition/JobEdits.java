@@ -27,7 +27,7 @@ import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks that wait for a place, that may run for so long only, or that are run again. */
+/** Admits, places, times out and retries jobs. */
 final class JobEdits {
     /**
      * How many tasks of a cluster may wait.
@@ -95,7 +95,7 @@ final class JobEdits {
         return waits;
     }
 
-    /** A task waits from now on, and is looked at once it is not held back any more. */
+    /** Stores a waiting job, and marks it for planning once it is not held back. */
     private void begin(Job job) {
         store(null, job);
         count(job, Status.STOPPED, Status.PENDING);
@@ -246,7 +246,7 @@ final class JobEdits {
         }
     }
 
-    /** Whoever is first in the queue of a job may have its turn now. */
+    /** Marks the first due job of the same queue for planning. */
     private void lookAtQueue(Job job) {
         JobTags.Queue queue = job.queue();
         Job next = queue == null ? null : jobs().nextOf(job.cluster(), queue.name(), edit.nowMillis);

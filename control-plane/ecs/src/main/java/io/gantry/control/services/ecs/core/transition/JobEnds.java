@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
-/** What is said of jobs that end, and what comes after those that failed. */
+/** Builds the stop reasons of jobs, and the retries of failed ones. */
 final class JobEnds {
     /**
      * ECS has no code for it, and clients know only ECS's. As with AWS Batch, it is the user who has asked for the end;
@@ -106,7 +106,7 @@ final class JobEnds {
     }
 
     private String reason(Demand demand) {
-        // Chance only decides between machines that would do.
+        // Chance only decides between container instances that would do.
         SplitPlan plan = SplitPlan.of(edit.before, demand, new SplittableRandom(0));
         return plan.unplaced() == 0
                 ? "others came before it."

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Whether a task that stops, and was not asked to by its user, has failed. */
+/** Decides whether a task that stops without its user's request has failed. */
 final class JobOutcome {
     /** What containers end with when the task ends for another reason. */
     private static final Set<Integer> KILLED = Set.of(137, 143);
@@ -15,9 +15,8 @@ final class JobOutcome {
     private JobOutcome() {}
 
     /**
-     * Looks at a task as it is when it first turns out that it stops: later the other containers have been stopped too.
-     * An agent that tells of several ends at once leaves open which of them was the first; those that look like kills
-     * count only if there is nothing else.
+     * Evaluates a task when it is first known to stop, as later the other containers have been stopped too. A report of
+     * several exits does not say which came first, so exit codes of kills count only if there are no others.
      */
     static boolean isFailure(Task stopping) {
         if (!StopCause.EXITED.equals(stopping.stopCode())) {

@@ -32,7 +32,7 @@ final class LaunchFailureEdits {
     private final Transaction edit;
 
     /**
-     * What a failure to start means for the task's deployment.
+     * The effect of a failure to start on the task's deployment.
      *
      * @param counted how many failures it has to count now, withheld ones included
      * @param repeated whether a retry on the same worker has failed too

@@ -14,11 +14,10 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 
 /**
- * Workers that are lost, and workers that are back.
+ * Marks silent workers and their tasks as lost, and restores the tasks of workers that return.
  *
- * <p>A lost task counts neither as healthy nor towards the maximum, as its service is to have another one. It stops at
- * once, as far as the cluster is concerned, and can never run again; one that may be kept stays as it is until another
- * has been started in its place.
+ * <p>A lost task counts neither as healthy nor towards the maximum, so its service replaces it. A fenced task counts as
+ * stopped at once and never runs again; one that may be kept stays until its replacement has been started.
  */
 final class LossEdits {
     static final String CODE = "TerminationNotice";

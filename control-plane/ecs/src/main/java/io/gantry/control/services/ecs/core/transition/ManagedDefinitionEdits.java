@@ -30,46 +30,35 @@ final class ManagedDefinitionEdits {
 
     /** Revisions start at 1 and are never reused. */
     Reply register(RegisterDaemonTaskDefinition register) {
-        InstallationIdentity realm = edit.before.realm();
-        if (realm == null) {
+        InstallationIdentity identity = edit.before.realm();
+        if (identity == null) {
             return Transaction.refused(Cause.STALE, "The installation is still being founded.");
         }
         String family = register.definition().family();
         int revision = 1 + (int) edit.before.managed().definitionsOf(family).count();
         TaskDefinitionKey key = TaskDefinitionKey.ofDaemon(family, revision);
         Instant now = Instant.ofEpochMilli(edit.nowMillis);
-        String arn = arn(realm, key);
-        edit.daemonDefinitionRows()
-                .put(
-                        key,
-                        new ManagedDefinition(
-                                key,
-                                register.definition().toBuilder()
-                                        .daemonTaskDefinitionArn(arn)
-                                        .revision(revision)
-                                        .status(DaemonTaskDefinitionStatus.ACTIVE)
-                                        .registeredAt(now)
-                                        .build(),
-                                register.tags()));
-        edit.taskDefinitionRows()
-                .put(
-                        key,
-                        new TaskDefinitionRow(
-                                key,
-                                register.tasks().toBuilder()
-                                        .taskDefinitionArn(arn)
-                                        .revision(revision)
-                                        .status(TaskDefinitionStatus.ACTIVE)
-                                        .registeredAt(now)
-                                        .build(),
-                                register.tags(),
-                                register.footprint()));
+        String arn = arn(identity, key);
+        var definition = register.definition().toBuilder()
+                .daemonTaskDefinitionArn(arn)
+                .revision(revision)
+                .status(DaemonTaskDefinitionStatus.ACTIVE)
+                .registeredAt(now)
+                .build();
+        edit.daemonDefinitionRows().put(key, new ManagedDefinition(key, definition, register.tags()));
+        var tasks = register.tasks().toBuilder()
+                .taskDefinitionArn(arn)
+                .revision(revision)
+                .status(TaskDefinitionStatus.ACTIVE)
+                .registeredAt(now)
+                .build();
+        edit.taskDefinitionRows().put(key, new TaskDefinitionRow(key, tasks, register.tags(), register.footprint()));
         return new EcsReply.Registered(key);
     }
 
-    private static String arn(InstallationIdentity realm, TaskDefinitionKey key) {
+    private static String arn(InstallationIdentity identity, TaskDefinitionKey key) {
         String resource = "daemon-task-definition/" + key.plain();
-        return Arn.ecs(realm.region(), realm.account(), resource).toString();
+        return Arn.ecs(identity.region(), identity.account(), resource).toString();
     }
 
     /** Daemons that have it keep it; it is deleted when the last of them has gone or changed. */
@@ -81,13 +70,11 @@ final class ManagedDefinitionEdits {
         if (!row.active()) {
             return Transaction.refused(Cause.TASK_DEFINITION, "The specified daemon task definition is not ACTIVE.");
         }
-        edit.daemonDefinitionRows()
-                .put(
-                        row.key(),
-                        row.with(row.definition().toBuilder()
-                                .status(DaemonTaskDefinitionStatus.DELETE_IN_PROGRESS)
-                                .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
-                                .build()));
+        DaemonTaskDefinition deleting = row.definition().toBuilder()
+                .status(DaemonTaskDefinitionStatus.DELETE_IN_PROGRESS)
+                .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
+                .build();
+        edit.daemonDefinitionRows().put(row.key(), row.with(deleting));
         sweep();
         return Transaction.done();
     }

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that users make to managed daemons, and what follows from what has become of them. */
+/** Creates, updates and deletes managed daemons, and maintains their deployments and instance states. */
 final class ManagedEdits {
     private static final long KEPT_MILLIS = 90L * 24 * 60 * 60 * 1000;
     private static final int PERCENT = 50;
@@ -106,7 +106,7 @@ final class ManagedEdits {
         return Transaction.done();
     }
 
-    /** Nothing has to leave its machines for that, as these stay. */
+    /** Nothing has to leave its container instances for that, as these stay. */
     Reply delete(DeleteDaemon delete) {
         ManagedDaemon known = edit.managedDaemonRows().get(delete.daemon());
         if (known == null) {
@@ -191,8 +191,8 @@ final class ManagedEdits {
     }
 
     /**
-     * The failures that a deployment may have follow from its machines, as those of services from their desired count;
-     * ECS does not say how.
+     * The failures that a deployment may have follow from its container instances, as those of services from their
+     * desired count; ECS does not say how.
      */
     private void counted(ServiceKey key) {
         ManagedDaemon daemon = daemon(key);
@@ -203,11 +203,11 @@ final class ManagedEdits {
             return;
         }
         var need = new ManagedNeed(daemon, revision, definition);
-        long machines = edit.before
+        long instances = edit.before
                 .workersOf(key.cluster())
                 .filter(worker -> need.wants(edit.before, worker))
                 .count();
-        int threshold = Math.clamp(Math.ceilDiv(machines * PERCENT, 100L), LEAST, MOST);
+        int threshold = Math.clamp(Math.ceilDiv(instances * PERCENT, 100L), LEAST, MOST);
         ManagedDeployment deployment = latest(daemon);
         edit.daemonDeploymentRows().put(deployment.key(), deployment.tolerating(threshold));
     }
@@ -263,16 +263,16 @@ final class ManagedEdits {
         }
     }
 
-    /** What has failed is forgotten, as another revision is tried. */
+    /** Resets the failures on all container instances, as another revision is tried. */
     void forgive(ServiceKey key) {
-        posts(key).forEach(post -> put(post.forgiven()));
+        posts(key).forEach(instanceState -> put(instanceState.forgiven()));
     }
 
-    /** No machine drains for the daemon's sake any more, and nothing is known of its posts. */
+    /** Releases all container instances that drain for the daemon, and removes its instance states. */
     void releaseAll(ServiceKey key) {
-        for (DaemonInstanceState post : posts(key)) {
-            release(post);
-            edit.daemonInstanceRows().remove(post.key());
+        for (DaemonInstanceState instanceState : posts(key)) {
+            release(instanceState);
+            edit.daemonInstanceRows().remove(instanceState.key());
         }
     }
 
@@ -286,38 +286,38 @@ final class ManagedEdits {
         return known == null ? DaemonInstanceState.quiet(at) : known;
     }
 
-    void put(DaemonInstanceState post) {
-        if (post.idle()) {
-            edit.daemonInstanceRows().remove(post.key());
+    void put(DaemonInstanceState instanceState) {
+        if (instanceState.idle()) {
+            edit.daemonInstanceRows().remove(instanceState.key());
         } else {
-            edit.daemonInstanceRows().put(post.key(), post);
+            edit.daemonInstanceRows().put(instanceState.key(), instanceState);
         }
     }
 
-    /** The machine drains until the daemon is in order there. */
-    void hold(DaemonInstanceState post) {
-        Worker worker = edit.workerRows().get(post.key().worker());
+    /** The container instance drains until the daemon is in order there. */
+    void hold(DaemonInstanceState instanceState) {
+        Worker worker = edit.workerRows().get(instanceState.key().worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             return;
         }
-        put(post.holding(edit.nowMillis));
+        put(instanceState.holding(edit.nowMillis));
         if (worker.status() == Worker.Status.ACTIVE) {
             edit.putWorker(worker.becoming(Worker.Status.DRAINING));
             edit.workers().moved(worker);
         }
     }
 
-    /** The machine is active again, unless another daemon still wants it to drain. */
-    void release(DaemonInstanceState post) {
-        put(post.released());
-        Worker worker = edit.workerRows().get(post.key().worker());
-        if (post.held() && worker != null && worker.status() == Worker.Status.DRAINING && !isHeld(worker)) {
+    /** The container instance is active again, unless another daemon still wants it to drain. */
+    void release(DaemonInstanceState instanceState) {
+        put(instanceState.released());
+        Worker worker = edit.workerRows().get(instanceState.key().worker());
+        if (instanceState.held() && worker != null && worker.status() == Worker.Status.DRAINING && !isHeld(worker)) {
             edit.putWorker(worker.becoming(Worker.Status.ACTIVE));
             edit.workers().moved(worker);
         }
     }
 
-    /** Whether a machine drains for the sake of a daemon. */
+    /** Whether a container instance drains for the sake of a daemon. */
     boolean isHeld(Worker worker) {
         return edit.before
                 .managed()
@@ -325,7 +325,7 @@ final class ManagedEdits {
                 .anyMatch(daemon -> post(daemon.key(), worker.id()).held());
     }
 
-    /** Somebody else decides on a machine: daemons do not any more. */
+    /** Removes the daemons' states on a container instance whose status a user or an interruption now decides. */
     void claimed(Worker worker) {
         edit.before
                 .managed()
@@ -334,7 +334,7 @@ final class ManagedEdits {
                         edit.daemonInstanceRows().remove(new DaemonInstanceState.Key(daemon.key(), worker.id())));
     }
 
-    /** Whether a daemon is to run on machines of one of these providers, or may be again. */
+    /** Whether a daemon is to run on container instances of one of these providers, or may be again. */
     boolean uses(String cluster, List<String> providers) {
         return edit.before
                 .managed()
@@ -347,7 +347,7 @@ final class ManagedEdits {
                 .anyMatch(providers::contains);
     }
 
-    /** All daemons of a cluster look at its machines. */
+    /** Reconciles all managed daemons of a cluster. */
     void lookAll(String cluster) {
         edit.before.managed().daemonsOf(cluster).map(ManagedDaemon::key).forEach(edit::touch);
     }
@@ -362,7 +362,7 @@ final class ManagedEdits {
         }
     }
 
-    /** Draws the conclusions: a daemon that was deleted has gone when its last task has. */
+    /** Removes a deleted daemon once its last task has stopped. */
     void settle(ServiceKey key) {
         ManagedDaemon daemon = edit.managedDaemonRows().get(key);
         if (daemon == null || daemon.active() || hasTasks(key)) {

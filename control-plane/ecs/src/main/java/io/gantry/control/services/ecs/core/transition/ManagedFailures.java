@@ -13,11 +13,11 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Set;
 
 /**
- * What follows when tasks of managed daemons run, or stop without having been told to.
+ * Handles managed daemon tasks that start or stop unexpectedly: backoff, draining and the circuit breaker.
  *
- * <p>A daemon that has proved itself on a machine and then stops there lets the machine drain, as in ECS. One that
- * never got so far does not: the machine takes no other tasks as long as the daemon does not run, and those that it had
- * before must not suffer from a revision that is bad.
+ * <p>If a task stops after it was stable, its container instance drains, as in ECS. If it never became stable, the
+ * instance does not drain: it takes no new tasks while the daemon does not run, and a bad revision must not disturb its
+ * existing tasks.
  */
 final class ManagedFailures {
     /** Codes of tasks that stop for reasons which are not the daemon's. */
@@ -42,7 +42,7 @@ final class ManagedFailures {
         }
     }
 
-    /** Rounded up to whole seconds, so that tasks that start together cause one look. */
+    /** Rounds up to whole seconds, so that tasks that start together cause one reconciliation. */
     private void lookAgain(ServiceKey key, long inMillis) {
         long at = Math.ceilDiv(edit.nowMillis + inMillis, 1_000L) * 1_000;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, key);
@@ -55,16 +55,16 @@ final class ManagedFailures {
         }
         boolean own = unhealthy || StopCause.isOwn(task.stopCode());
         boolean proved = hasProved(task);
-        DaemonInstanceState post = managed.post(daemon.key(), task.worker());
+        DaemonInstanceState instanceState = managed.post(daemon.key(), task.worker());
         if (own) {
-            int inARow = proved ? 1 : post.failures() + 1;
+            int inARow = proved ? 1 : instanceState.failures() + 1;
             long delay = StartThrottle.delayMillis(inARow);
-            post = post.failing(inARow, edit.nowMillis + delay);
-            managed.put(post);
+            instanceState = instanceState.failing(inARow, edit.nowMillis + delay);
+            managed.put(instanceState);
             lookAgain(daemon.key(), delay);
         }
         if (proved && !daemon.stalled() && isTheirs(task)) {
-            managed.hold(post);
+            managed.hold(instanceState);
         }
         Worker worker = edit.worker(task.worker());
         boolean counts = own && !worker.impaired() && !worker.failing();
@@ -73,7 +73,7 @@ final class ManagedFailures {
         }
     }
 
-    /** Machines that drain by the will of others are not held, nor are impaired ones. */
+    /** Container instances that drain for another reason are not held, nor are impaired ones. */
     private boolean isTheirs(Task task) {
         Worker worker = edit.worker(task.worker());
         return (worker.status() == Worker.Status.ACTIVE && !worker.impaired()) || managed.isHeld(worker);

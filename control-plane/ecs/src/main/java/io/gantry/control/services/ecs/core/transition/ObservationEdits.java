@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What agents report. Reports may come late, twice or in any order: statuses only move forward. */
+/** Applies the task reports of agents. Reports may come late, twice or in any order: statuses only move forward. */
 final class ObservationEdits {
     private final Transaction edit;
 
@@ -42,12 +42,13 @@ final class ObservationEdits {
             return;
         }
         Status status = seen.status() == null ? before.last() : seen.status();
-        List<Container> told =
+        List<Container> reported =
                 before.containers().stream().map(each -> merged(each, seen)).toList();
-        List<Container> containers =
-                status == Status.STOPPED ? told.stream().map(Container::stopped).toList() : told;
+        List<Container> containers = status == Status.STOPPED
+                ? reported.stream().map(Container::stopped).toList()
+                : reported;
         Task after = before.observed(status, containers, times(before, seen, status));
-        StopCause cause = StopCause.of(before, after.last(), told, seen.reason(), edit.tx.level());
+        StopCause cause = StopCause.of(before, after.last(), reported, seen.reason(), edit.tx.level());
         if (cause != null && (after.wanted() || after.stopCode() == null)) {
             after = after.stopping(cause.code(), cause.reason(), edit.nowMillis);
         }
@@ -79,7 +80,7 @@ final class ObservationEdits {
         return seen.containers().stream()
                 .filter(each -> each.name().equals(known.name()))
                 .findFirst()
-                .map(news -> merged(known, news, imageFallback(known, seen)))
+                .map(report -> merged(known, report, imageFallback(known, seen)))
                 .orElse(known);
     }
 
@@ -115,8 +116,8 @@ final class ObservationEdits {
                 fallback);
     }
 
-    private static <T> @Nullable T latest(@Nullable T known, @Nullable T news, boolean knownPrevails) {
-        return known == null || (news != null && !knownPrevails) ? news : known;
+    private static <T> @Nullable T latest(@Nullable T known, @Nullable T report, boolean knownPrevails) {
+        return known == null || (report != null && !knownPrevails) ? report : known;
     }
 
     private TaskTimes times(Task task, Observation seen, Status status) {

@@ -28,12 +28,13 @@ import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the steps that are proposed for services: each part counts only as far as the service's own rules still allow
- * it.
+ * Validates and applies the plans of services: each start, stop and eviction is accepted only if the service's limits
+ * still allow it.
  */
 final class PlanEdits {
     private final Transaction edit;
@@ -41,9 +42,9 @@ final class PlanEdits {
     private final TaskFailures failures;
     private final ReleaseEdits releases;
 
-    PlanEdits(Transaction edit, ServiceEventWriter diary, TaskFailures failures, ReleaseEdits releases) {
+    PlanEdits(Transaction edit, ServiceEventWriter events, TaskFailures failures, ReleaseEdits releases) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
         this.failures = failures;
         this.releases = releases;
     }
@@ -57,9 +58,9 @@ final class PlanEdits {
         edit.tasks().stop(task, "ServiceSchedulerInitiated", reason);
     }
 
-    private void replace(Task task, ServiceTasks census) {
-        if (census.failing(task)) {
-            failures.unhealthy(edit.service(census.service().key()), task);
+    private void replace(Task task, ServiceTasks serviceTasks) {
+        if (serviceTasks.failing(task)) {
+            failures.unhealthy(edit.service(serviceTasks.service().key()), task);
             TaskTargets target = TaskHealth.unhealthyTarget(task);
             stop(
                     task,
@@ -82,36 +83,36 @@ final class PlanEdits {
         }
         edit.serviceRows().put(service.key(), service.planned());
         releases.begun(service);
-        var census = census(lane, edit.before.aliveOf(service.key()));
-        lookWhenSlow(plan, census);
+        var serviceTasks = census(lane, edit.before.aliveOf(service.key()));
+        lookWhenSlow(plan, serviceTasks);
         if (service.daemon()) {
-            return new DaemonEdits(edit).commit(plan, census, task -> replace(task, census), diary);
+            return new DaemonEdits(edit).commit(plan, serviceTasks, task -> replace(task, serviceTasks), diary);
         }
-        List<Task> stopped = judgeStops(plan, census);
+        List<Task> stopped = judgeStops(plan, serviceTasks);
         var refused = new ArrayList<TaskId>();
         Cluster cluster = edit.cluster(service.key().cluster());
         Rate pace = Rebalance.budget(lane, cluster);
         var budget = new StartBudget(
-                census,
-                census.alive() - stopped.size(),
-                Rebalance.movesLeft(census, pace),
+                serviceTasks,
+                serviceTasks.alive() - stopped.size(),
+                Rebalance.movesLeft(serviceTasks, pace),
                 Preference.of(service.tags(), cluster).fallback());
-        List<TaskId> started = judgeStarts(plan, budget, census, refused);
+        List<TaskId> started = judgeStarts(plan, budget, serviceTasks, refused);
         makeRoom(plan, lane, budget.left());
         lookWhenMoreMayMove(service.key(), started, pace);
-        stopped.forEach(task -> replace(task, census));
-        giveUpReplaced(census, started.size());
-        var zones = new ZoneDiary(edit, diary, census);
+        stopped.forEach(task -> replace(task, serviceTasks));
+        giveUpReplaced(serviceTasks, started.size());
+        var zones = new ZoneDiary(edit, diary, serviceTasks);
         boolean moves = plan.starts().stream().anyMatch(each -> each.provided().balancing());
-        diary.planned(census, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
+        diary.planned(serviceTasks, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
         edit.touch(service.key());
         return new EcsReply.Started(started, refused);
     }
 
     /** Validates a plan that starts tasks of the source revision of a rolling deployment. */
     private Reply commitReplacements(CommitPlan plan, Service service) {
-        var census = census(service, edit.before.aliveOf(service.key()));
-        SourceRevision source = SourceRevision.of(census);
+        var serviceTasks = census(service, edit.before.aliveOf(service.key()));
+        SourceRevision source = SourceRevision.of(serviceTasks);
         if (source == null || source.deployment().number() != plan.lane()) {
             return Transaction.refused(Cause.STALE, "The service is deployed in another way by now.");
         }
@@ -120,44 +121,40 @@ final class PlanEdits {
         int allowed = source.startable();
         var occupied = new HashSet<WorkerId>();
         edit.before.aliveOf(service.key()).map(Task::worker).forEach(occupied::add);
+        Predicate<Start> place = start -> edit.tasks()
+                .place(service.key().cluster(), source.deployment().taskDefinition(), plan.launch(), start, earlier);
         var started = new ArrayList<TaskId>();
         var refused = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {
             boolean placed = started.size() < allowed
                     && (!service.daemon() || occupied.add(start.worker()))
-                    && edit.tasks()
-                            .place(
-                                    service.key().cluster(),
-                                    source.deployment().taskDefinition(),
-                                    plan.launch(),
-                                    start,
-                                    earlier);
+                    && place.test(start);
             (placed ? started : refused).add(start.task());
         }
-        census.lost().stream().limit(started.size()).forEach(new LossEdits(edit)::giveUp);
-        diary.planned(census, started, List.of(), plan);
+        serviceTasks.lost().stream().limit(started.size()).forEach(new LossEdits(edit)::giveUp);
+        diary.planned(serviceTasks, started, List.of(), plan);
         edit.touch(service.key());
         return new EcsReply.Started(started, refused);
     }
 
     /** Reconciles again when the tasks of a plan would be reported as slow to start or stop. */
-    private void lookWhenSlow(CommitPlan plan, ServiceTasks census) {
+    private void lookWhenSlow(CommitPlan plan, ServiceTasks serviceTasks) {
         boolean acts = !plan.starts().isEmpty() || !plan.stops().isEmpty();
-        if (census.level() >= 2 && acts && Obstacles.isRollingOut(census)) {
+        if (serviceTasks.level() >= 2 && acts && Obstacles.isRollingOut(serviceTasks)) {
             edit.services().lookAgain(plan.service(), Obstacles.SLOW_MILLIS);
         }
     }
 
     /** Lost tasks are kept no longer than nothing runs in their place. */
-    private void giveUpReplaced(ServiceTasks census, int started) {
-        int stillMissing = Math.max(0, census.missing() - started);
-        census.lost().stream()
-                .limit(Math.max(0, census.lost().size() - stillMissing))
+    private void giveUpReplaced(ServiceTasks serviceTasks, int started) {
+        int stillMissing = Math.max(0, serviceTasks.missing() - started);
+        serviceTasks.lost().stream()
+                .limit(Math.max(0, serviceTasks.lost().size() - stillMissing))
                 .forEach(new LossEdits(edit)::giveUp);
     }
 
-    private List<Task> judgeStops(CommitPlan plan, ServiceTasks census) {
-        var budget = new StopBudget(edit.before, census);
+    private List<Task> judgeStops(CommitPlan plan, ServiceTasks serviceTasks) {
+        var budget = new StopBudget(edit.before, serviceTasks);
         return plan.stops().stream()
                 .flatMap(id -> Stream.ofNullable(edit.taskRows().get(id)))
                 .filter(task -> plan.service().equals(task.service()))
@@ -167,8 +164,9 @@ final class PlanEdits {
     }
 
     /** No more than the maximum alive, no more of the primary deployment than desired. */
-    private List<TaskId> judgeStarts(CommitPlan plan, StartBudget budget, ServiceTasks census, List<TaskId> refused) {
-        Service service = census.service();
+    private List<TaskId> judgeStarts(
+            CommitPlan plan, StartBudget budget, ServiceTasks serviceTasks, List<TaskId> refused) {
+        Service service = serviceTasks.service();
         TaskEdits tasks = edit.tasks();
         var started = new ArrayList<TaskId>();
         for (Start start : plan.starts()) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protection of tasks against their service's scheduler.
+ * Sets and expires the scale-in protection of service tasks.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-scale-in-protection.html">Task
  *     scale-in protection</a>
@@ -89,7 +89,7 @@ final class ProtectionEdits {
         edit.taskRows().put(task.id(), unprotected.protectedUntil(until));
     }
 
-    /** A task without protection, and without a look at its end. */
+    /** Removes a task's protection and its expiry deadline. */
     Task ended(Task task) {
         long known = task.protectedUntilMillis();
         if (known == 0) {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
-/** The rows of service revisions and service deployments, and what users want of the latter. */
+/** Records service revisions and service deployments, and applies stop requests and hook results. */
 final class ReleaseEdits {
     /** As ECS does. */
     private static final long KEPT_MILLIS = 90L * 24 * 60 * 60 * 1000;
@@ -31,14 +31,14 @@ final class ReleaseEdits {
     private final RollbackEdits rollbacks;
     private final StageEdits stages;
 
-    /** Those that somebody has just asked to end; they do so with the next command. */
+    /** Deployments whose stop this command requested; they stop in the next command. */
     private final Set<ServiceDeployment.Key> justAsked = new TreeSet<>();
 
-    ReleaseEdits(Transaction edit, ServiceEventWriter diary) {
+    ReleaseEdits(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = diary;
-        this.rollbacks = new RollbackEdits(edit, diary, this);
-        this.stages = new StageEdits(edit, diary, this, rollbacks);
+        this.diary = events;
+        this.rollbacks = new RollbackEdits(edit, events, this);
+        this.stages = new StageEdits(edit, events, this, rollbacks);
     }
 
     /** The service deployment that is under way, or null. */
@@ -66,16 +66,14 @@ final class ReleaseEdits {
         ServiceDeployment.Key key = ServiceDeployment.Key.of(revision);
         Staging staging = stages.begin(free);
         var traffic = new TrafficEdits(edit);
-        edit.revisionRows()
-                .put(
-                        revision,
-                        new ServiceRevision(
-                                revision,
-                                first.taskDefinition(),
-                                service.spec(),
-                                edit.nowMillis,
-                                Map.of(),
-                                traffic.chooseGroups(service, staging)));
+        var stored = new ServiceRevision(
+                revision,
+                first.taskDefinition(),
+                service.spec(),
+                edit.nowMillis,
+                Map.of(),
+                traffic.chooseGroups(service, staging));
+        edit.revisionRows().put(revision, stored);
         var row = ServiceDeployment.pending(
                 key, first.number(), sources, configuration(service), staging, edit.nowMillis);
         put(row);
@@ -91,16 +89,14 @@ final class ReleaseEdits {
     void adopt(ServiceKey service, Deployment deployment, software.amazon.awssdk.services.ecs.model.Service spec) {
         var key = new ServiceRevision.Key(service, deployment.number());
         if (edit.revisionRows().get(key) == null) {
-            edit.revisionRows()
-                    .put(
-                            key,
-                            new ServiceRevision(
-                                    key,
-                                    deployment.taskDefinition(),
-                                    spec,
-                                    deployment.createdAtMillis(),
-                                    deployment.imageDigests(),
-                                    null));
+            var revision = new ServiceRevision(
+                    key,
+                    deployment.taskDefinition(),
+                    spec,
+                    deployment.createdAtMillis(),
+                    deployment.imageDigests(),
+                    null);
+            edit.revisionRows().put(key, revision);
         }
     }
 
@@ -164,7 +160,7 @@ final class ReleaseEdits {
         return edit.nowMillis < row.times().baking() + bake;
     }
 
-    /** Draws the conclusions from what has changed of an active service. */
+    /** Advances, fails or rolls back the ongoing deployment of an active service. */
     Service settle(Service service) {
         ServiceDeployment row = ongoing(service);
         if (row == null || justAsked.contains(row.key())) {

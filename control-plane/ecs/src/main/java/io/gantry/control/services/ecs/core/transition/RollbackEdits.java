@@ -12,11 +12,11 @@ import io.gantry.control.services.ecs.core.state.ServiceDeployment.Trial;
 import io.gantry.control.services.ecs.core.state.ServiceRevision;
 
 /**
- * How rolling deployments fail, or are stopped, and what becomes of the service then.
+ * Fails, stops and rolls back rolling deployments.
  *
- * <p>A service without a completed deployment has nothing to go back to: its deployment stays FAILED and starts no more
- * tasks, and its service deployment is STOPPED, as ECS has no status for one that has failed. So it is when a
- * deployment fails that is a rollback itself.
+ * <p>A service without a completed deployment has nothing to roll back to: its deployment stays FAILED and starts no
+ * more tasks, and its service deployment is STOPPED, as ECS has no status for one that has failed. A rollback that
+ * fails starts no more tasks either.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">Circuit
  *     breaker</a>
@@ -27,9 +27,9 @@ final class RollbackEdits {
     private final ServiceEventWriter diary;
     private final ReleaseEdits releases;
 
-    RollbackEdits(Transaction edit, ServiceEventWriter diary, ReleaseEdits releases) {
+    RollbackEdits(Transaction edit, ServiceEventWriter events, ReleaseEdits releases) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
         this.releases = releases;
     }
 
@@ -104,7 +104,7 @@ final class RollbackEdits {
      *
      * @param number of the revision, 0 for none
      */
-    Service back(Service service, String reason, String who, long number) {
+    Service back(Service service, String reason, String prefix, long number) {
         ServiceDeployment row = releases.ongoing(service);
         ServiceRevision target = edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
         if (row == null || target == null || number == service.primary().number()) {
@@ -113,7 +113,7 @@ final class RollbackEdits {
                     Status.STOPPED,
                     "Service deployment stopped, as there is no completed deployment to roll back" + " to.");
         }
-        String why = who + "rolling back to deploymentId ecs-svc/" + number + ".";
+        String why = prefix + "rolling back to deploymentId ecs-svc/" + number + ".";
         Deployment known = service.deployment(number);
         long now = edit.nowMillis;
         int desired = service.desiredCount();

@@ -142,8 +142,8 @@ final class ServiceConnectEdits {
     /** Whether a task that should stop must still finish requests; schedules the end of that. */
     boolean drains(Task task) {
         ServiceKey key = Check.present(task.service(), task.id());
-        ServiceConnectMember member = edit.tx.get(ServiceConnectMember.TABLE, key);
-        Revision revision = member == null ? null : member.revision(task.deployment());
+        ServiceConnectMember connectMember = edit.tx.get(ServiceConnectMember.TABLE, key);
+        Revision revision = connectMember == null ? null : connectMember.revision(task.deployment());
         if (revision == null
                 || task.last() != Task.Status.RUNNING
                 || !edit.service(key).active()) {

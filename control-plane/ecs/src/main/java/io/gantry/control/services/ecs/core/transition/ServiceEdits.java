@@ -306,7 +306,7 @@ final class ServiceEdits {
         }
     }
 
-    /** Rounded up to whole seconds, so that tasks that start together cause one look. */
+    /** Rounds up to whole seconds, so that tasks that start together cause one reconciliation. */
     void lookAgain(ServiceKey key, long inMillis) {
         long at = (edit.nowMillis + inMillis + 999) / 1000 * 1000;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, key);
@@ -322,30 +322,30 @@ final class ServiceEdits {
         }
     }
 
-    /** Draws the conclusions from what has changed; called for each service that was touched. */
+    /** Updates the deployments, steady state and status of a service; called for each one that was touched. */
     void settle(ServiceKey key) {
         Service service = edit.serviceRows().get(key);
         if (service == null || service.status() == LifeStatus.INACTIVE) {
             return;
         }
-        Service settled = service.external() ? service : withoutFinished(service);
-        if (settled.active()) {
-            settled = service.external()
+        Service updated = service.external() ? service : withoutFinished(service);
+        if (updated.active()) {
+            updated = service.external()
                     ? taskSets.settle(service)
-                    : progressed(withoutFinished(releases.settle(settled)));
-            if (!settled.byLanes()) {
-                new TrafficEdits(edit).followTasks(settled);
+                    : progressed(withoutFinished(releases.settle(updated)));
+            if (!updated.byLanes()) {
+                new TrafficEdits(edit).followTasks(updated);
             }
-        } else if (isIdle(settled)) {
-            settled = settled.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
+        } else if (isIdle(updated)) {
+            updated = updated.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
             if (edit.tx.level() >= 2 && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
                 ExpressIngressEdits.delete(edit.tx, key);
                 ExpressScaling.TARGETS.delete(edit.tx, key.toString());
             }
         }
-        edit.serviceRows().put(key, settled);
-        new ServiceConnectEdits(edit).reconcile(settled, this::tasks);
+        edit.serviceRows().put(key, updated);
+        new ServiceConnectEdits(edit).reconcile(updated, this::tasks);
     }
 
     private static boolean isIdle(Service service) {
@@ -391,14 +391,14 @@ final class ServiceEdits {
         if (known || !allHealthy(service)) {
             return service;
         }
-        Service settled = service;
+        Service updated = service;
         if (primary.rollout() == Rollout.IN_PROGRESS) {
             if (releases.bakes(service)) {
                 return service.steady(false);
             }
-            settled = completed(settled);
+            updated = completed(updated);
         }
-        return settled.steady() ? settled : diary.steady(settled.steady(true));
+        return updated.steady() ? updated : diary.steady(updated.steady(true));
     }
 
     private Service completed(Service service) {

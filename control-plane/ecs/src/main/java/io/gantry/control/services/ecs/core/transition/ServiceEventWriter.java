@@ -31,9 +31,9 @@ final class ServiceEventWriter {
         this.edit = edit;
     }
 
-    void planned(ServiceTasks census, List<TaskId> started, List<Task> stopped, CommitPlan plan) {
+    void planned(ServiceTasks serviceTasks, List<TaskId> started, List<Task> stopped, CommitPlan plan) {
         ServiceKey key = plan.service();
-        String complaint = plan.complaint();
+        String eventMessage = plan.complaint();
         if (!started.isEmpty()) {
             write(key, "has started " + count(started.size()) + ": " + names(started) + ".");
         }
@@ -48,7 +48,7 @@ final class ServiceEventWriter {
                     "runs tasks without the public IP address that it asks for: their container instance has no public range.");
         }
         stopped.stream()
-                .filter(census::failing)
+                .filter(serviceTasks::failing)
                 .map(ServiceEventWriter::unhealthy)
                 .forEach(sentence -> write(key, sentence));
         if (!stopped.isEmpty()) {
@@ -58,9 +58,9 @@ final class ServiceEventWriter {
                     "has stopped " + running(ids.size()) + ": " + names(ids) + ".",
                     EventDetail.of(Action.TASKS_STOPPED, ids));
         }
-        if (complaint != null) {
+        if (eventMessage != null) {
             String failure = plan.placementFailure();
-            complain(key, complaint, failure == null ? null : EventDetail.placementFailure(failure));
+            complain(key, eventMessage, failure == null ? null : EventDetail.placementFailure(failure));
         }
     }
 

@@ -15,8 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deployments by stages: takes the steps that {@link Stages} says, and gives each revision the number of tasks that it
- * should have at the time.
+ * Applies the steps that {@link Stages} returns for staged deployments, and sets the desired count of each revision.
  */
 final class StageEdits {
     private static final String WHO = "ECS deployment: ";
@@ -26,9 +25,9 @@ final class StageEdits {
     private final ReleaseEdits releases;
     private final RollbackEdits rollbacks;
 
-    StageEdits(Transaction edit, ServiceEventWriter diary, ReleaseEdits releases, RollbackEdits rollbacks) {
+    StageEdits(Transaction edit, ServiceEventWriter events, ReleaseEdits releases, RollbackEdits rollbacks) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
         this.releases = releases;
         this.rollbacks = rollbacks;
     }
@@ -66,17 +65,17 @@ final class StageEdits {
         if (asked.status() == Status.PENDING) {
             releases.put(asked.started(edit.nowMillis));
         }
-        Service settled = asked.status() == Status.ROLLBACK_REQUESTED
+        Service updated = asked.status() == Status.ROLLBACK_REQUESTED
                 ? failed(service, asked, "Service deployment rolled back by the user.")
                 : service;
         Service before;
         ServiceDeployment row;
         do {
-            before = settled;
+            before = updated;
             row = releases.ongoing(before);
-            settled = row == null ? before : step(manned(before, row), row);
-        } while (row != null && !row.equals(releases.ongoing(settled)));
-        return settled;
+            updated = row == null ? before : step(manned(before, row), row);
+        } while (row != null && !row.equals(releases.ongoing(updated)));
+        return updated;
     }
 
     private Service step(Service service, ServiceDeployment row) {
@@ -146,22 +145,22 @@ final class StageEdits {
     /** Gives each revision as many tasks as it should have now. */
     private Service manned(Service service, ServiceDeployment row) {
         Staging staging = row.staging();
-        Service manned = service;
+        Service scaled = service;
         if (staging != null) {
             for (Deployment each : service.deployments()) {
                 int desired = Stages.desired(staging, each.number(), row.target(), service.desiredCount());
                 if (desired != each.desired()) {
-                    manned = manned.changing(each.number(), it -> it.desiring(desired, edit.nowMillis));
+                    scaled = scaled.changing(each.number(), it -> it.desiring(desired, edit.nowMillis));
                 }
             }
         }
-        return manned;
+        return scaled;
     }
 
     private Fleet fleet(Service service, ServiceDeployment row) {
         Staging staging = row.staging();
         long blue = staging == null ? 0 : staging.blue();
-        // Counting the healthy takes long; nobody asks for it at any other time.
+        // Counting healthy tasks is slow, and only this stage needs it.
         boolean scales = staging != null && staging.stage() == Staging.Stage.SCALE_UP;
         boolean reconciles = staging != null && staging.stage() == Staging.Stage.RECONCILE_SERVICE;
         return new Fleet(
@@ -211,8 +210,8 @@ final class StageEdits {
         return back(failed, staging, reason, WHO);
     }
 
-    private Service back(Service failed, Staging staging, String reason, String who) {
-        Service back = rollbacks.back(failed, reason, who, staging.blue());
+    private Service back(Service failed, Staging staging, String reason, String prefix) {
+        Service back = rollbacks.back(failed, reason, prefix, staging.blue());
         ServiceDeployment turned = releases.ongoing(back);
         if (turned != null) {
             Staging next = Stages.back(staging, edit.nowMillis);

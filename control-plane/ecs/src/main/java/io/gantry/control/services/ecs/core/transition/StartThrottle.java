@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.core.transition;
 
 /**
- * How long a service waits before it tries again to start tasks that do not reach RUNNING. ECS publishes no table, only
- * that the delay grows to 15 minutes; here it doubles from 10 seconds once three in a row have failed.
+ * Computes a service's backoff after tasks fail to reach RUNNING. ECS publishes no table, only that the delay grows to
+ * 15 minutes; here it doubles from 10 seconds once three in a row have failed.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-throttle-logic.html">Service
  *     throttle logic</a>

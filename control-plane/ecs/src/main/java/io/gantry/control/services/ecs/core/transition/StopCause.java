@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a task stops by itself, in ECS's words. Agents tell what became of containers; which of them ended the task is
- * concluded here.
+ * The stop code and reason of a task that stops by itself, derived from its agent's report on the containers.
  *
  * @param code a stop code of ECS
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/stopped-task-error-codes.html">Stopped
@@ -22,7 +21,7 @@ record StopCause(String code, String reason) {
     static final String EXITED = "EssentialContainerExited";
     static final String NOT_STARTED = "TaskFailedToStart";
 
-    /** A container with such a reason never ran, even if the engine gave it an exit code. */
+    /** A container with such a reason never ran, even if the container engine gave it an exit code. */
     private static final Pattern START_FAILURE =
             Pattern.compile("(Cannot(Pull|Create|Start)\\w*|TaskDependency|ResourceInitialization)Error:");
 
@@ -37,11 +36,11 @@ record StopCause(String code, String reason) {
      * @param before the task as it was known
      * @param status what the task has reached with the report
      * @param containers as they are with the report
-     * @param told the report's own reason for the task, null for none
+     * @param reportedReason the report's own reason for the task, null for none
      * @param level the feature level
      */
     static @Nullable StopCause of(
-            Task before, Status status, List<Container> containers, @Nullable String told, int level) {
+            Task before, Status status, List<Container> containers, @Nullable String reportedReason, int level) {
         List<Container> over = containers.stream()
                 .filter(each -> each.last() == Status.STOPPED)
                 .sorted(Comparator.comparing(each -> !each.essential()))
@@ -50,23 +49,23 @@ record StopCause(String code, String reason) {
         if (status != Status.STOPPED && !essentialOver) {
             return null;
         }
-        if (AcsTask.LEASE_EXPIRED.equals(told)) {
+        if (AcsTask.LEASE_EXPIRED.equals(reportedReason)) {
             return new StopCause(LossEdits.CODE, AcsTask.LEASE_EXPIRED);
         }
-        if (level >= 3 && told != null && told.startsWith(AcsTask.STORAGE_ERROR)) {
-            return new StopCause(EXITED, told);
+        if (level >= 3 && reportedReason != null && reportedReason.startsWith(AcsTask.STORAGE_ERROR)) {
+            return new StopCause(EXITED, reportedReason);
         }
         if (before.times().startedAt() != 0 || status == Status.RUNNING) {
-            return essentialOver || told == null ? exited() : new StopCause(EXITED, told);
+            return essentialOver || reportedReason == null ? exited() : new StopCause(EXITED, reportedReason);
         }
-        Container culprit = over.stream()
+        Container failedContainer = over.stream()
                 .filter(each -> keptFromStarting(before, each))
                 .findFirst()
                 .orElse(null);
-        if (culprit == null && over.stream().anyMatch(each -> each.essential() && ran(before, each))) {
+        if (failedContainer == null && over.stream().anyMatch(each -> each.essential() && ran(before, each))) {
             return exited();
         }
-        return new StopCause(NOT_STARTED, reason(told, culprit, over));
+        return new StopCause(NOT_STARTED, reason(reportedReason, failedContainer, over));
     }
 
     private static StopCause exited() {
@@ -93,12 +92,13 @@ record StopCause(String code, String reason) {
         return seenRunning || (container.exitCode() != null && !failed);
     }
 
-    private static String reason(@Nullable String told, @Nullable Container culprit, List<Container> over) {
-        if (told != null) {
-            return told;
+    private static String reason(
+            @Nullable String reportedReason, @Nullable Container failedContainer, List<Container> over) {
+        if (reportedReason != null) {
+            return reportedReason;
         }
-        if (culprit != null && culprit.reason() != null) {
-            return culprit.reason();
+        if (failedContainer != null && failedContainer.reason() != null) {
+            return failedContainer.reason();
         }
         return over.stream()
                 .map(Container::reason)

@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.command.ClusterCommand.TagResource;
 import io.gantry.control.services.ecs.core.command.ClusterCommand.UntagResource;
 import io.gantry.control.services.ecs.core.state.CapacityProvider;
 import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.ManagedDaemon;
 import io.gantry.control.services.ecs.core.state.ManagedDefinition;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
@@ -135,13 +137,8 @@ final class TagEdits {
 
     private void tagSet(Taggable resource, List<Tag> tags) {
         ServiceKey key = resource.serviceOfSet();
-        edit.serviceRows()
-                .put(
-                        key,
-                        edit.service(key)
-                                .changing(
-                                        resource.numberOfSet(),
-                                        deployment -> deployment.with(tagged(deployment.set(), tags))));
+        UnaryOperator<Deployment> retag = deployment -> deployment.with(tagged(deployment.set(), tags));
+        edit.serviceRows().put(key, edit.service(key).changing(resource.numberOfSet(), retag));
         edit.touch(key);
     }
 

@@ -25,8 +25,8 @@ final class TaskDefinitionEdits {
 
     /** Revisions start at 1 and are never reused. */
     Reply register(RegisterTaskDefinition register) {
-        InstallationIdentity realm = edit.before.realm();
-        if (realm == null) {
+        InstallationIdentity identity = edit.before.realm();
+        if (identity == null) {
             return Transaction.refused(Cause.STALE, "The installation is still being founded.");
         }
         String name = register.definition().family();
@@ -34,7 +34,7 @@ final class TaskDefinitionEdits {
         int revision = family == null ? 1 : family.lastRevision() + 1;
         var key = new TaskDefinitionKey(name, revision);
         var definition = register.definition().toBuilder()
-                .taskDefinitionArn(arn(realm, key))
+                .taskDefinitionArn(arn(identity, key))
                 .revision(revision)
                 .status(TaskDefinitionStatus.ACTIVE)
                 .registeredAt(Instant.ofEpochMilli(edit.nowMillis))
@@ -45,8 +45,8 @@ final class TaskDefinitionEdits {
         return new EcsReply.Registered(key);
     }
 
-    private static String arn(InstallationIdentity realm, TaskDefinitionKey key) {
-        return Arn.ecs(realm.region(), realm.account(), "task-definition/" + key)
+    private static String arn(InstallationIdentity identity, TaskDefinitionKey key) {
+        return Arn.ecs(identity.region(), identity.account(), "task-definition/" + key)
                 .toString();
     }
 
@@ -72,7 +72,7 @@ final class TaskDefinitionEdits {
         return Transaction.done();
     }
 
-    /** Who asked learns from the rows what has become of them. */
+    /** The caller reads the result for each revision from its row. */
     Reply delete(DeleteTaskDefinitions delete) {
         for (TaskDefinitionKey key : delete.keys()) {
             TaskDefinitionRow row = edit.taskDefinitionRows().get(key);

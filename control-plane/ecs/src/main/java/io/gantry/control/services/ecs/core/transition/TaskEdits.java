@@ -53,7 +53,7 @@ final class TaskEdits {
     /** Of the cluster where tasks were placed last, as a command places many in one. */
     private @Nullable Gates gates;
 
-    /** What daemons ask of machines before others may have them. */
+    /** The daemon requirements that a container instance must meet before it takes other tasks. */
     private record Gates(String cluster, DaemonGate gate, List<DaemonNeed> needs) {}
 
     TaskEdits(Transaction edit) {
@@ -163,8 +163,8 @@ final class TaskEdits {
     }
 
     /**
-     * Puts the task of a managed daemon on a machine where the daemon wants one and it fits, also if the machine drains
-     * for the daemon's sake: it comes before all others.
+     * Puts the task of a managed daemon on a container instance where the daemon wants one and it fits, also if the
+     * container instance drains for the daemon's sake: it comes before all others.
      */
     boolean placeDaemon(ManagedNeed need, Launch launch, Start start) {
         Worker worker = edit.workerRows().get(start.worker());
@@ -263,7 +263,7 @@ final class TaskEdits {
     /** Whether the worker belongs to the capacity that the task is to run on. */
     private boolean isServed(String cluster, Launch launch, Start start, Worker worker) {
         Provision provision = start.provided();
-        // Whoever names a machine, as StartTask does, asks for no special capacity.
+        // StartTask names its container instance, and asks for no special capacity.
         if (provision.provider() == null && launch.launchType().equals(Capacity.EC2)) {
             return true;
         }
@@ -373,7 +373,7 @@ final class TaskEdits {
             return Transaction.refused(Cause.INVALID_PARAMETER, "The referenced task was not found.");
         }
         stop(task, stop.stopCode(), stop.reason());
-        // ECS deletes the tags of a task that somebody stops.
+        // ECS deletes the tags of a task that a user stops.
         edit.taskRows().put(task.id(), edit.task(task.id()).tagged(List.of()));
         return Transaction.done();
     }

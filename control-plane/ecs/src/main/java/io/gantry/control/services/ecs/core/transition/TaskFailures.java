@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** What deployments hold against themselves when their tasks fail, and forget when they do not. */
+/** Updates a deployment's circuit-breaker count and launch backoff. */
 final class TaskFailures {
     private final Transaction edit;
     private final ServiceEventWriter diary;
 
-    TaskFailures(Transaction edit, ServiceEventWriter diary) {
+    TaskFailures(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
     }
 
     private static Breaker breaker(Service service) {

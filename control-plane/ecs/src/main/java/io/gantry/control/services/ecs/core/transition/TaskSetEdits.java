@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Scale;
 
 /**
- * Changes to the task sets of services that somebody else deploys. Each is a lane of its service; how many tasks it
- * should have follows from its scale and the service's desired count.
+ * Creates, scales, promotes and deletes the task sets of externally deployed services. Each is a lane of its service;
+ * its desired count follows from its scale and the service's desired count.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-type-external.html">External
  *     deployments</a>
@@ -33,10 +33,10 @@ final class TaskSetEdits {
     private final ServiceEventWriter diary;
     private final TaskSetStability stability;
 
-    TaskSetEdits(Transaction edit, ServiceEventWriter diary) {
+    TaskSetEdits(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = diary;
-        this.stability = new TaskSetStability(edit, diary);
+        this.diary = events;
+        this.stability = new TaskSetStability(edit, events);
     }
 
     Reply create(CreateTaskSet create) {
@@ -163,7 +163,7 @@ final class TaskSetEdits {
         return scaled;
     }
 
-    /** Draws the conclusions from what has changed of an active service. */
+    /** Updates the stability status of an active service's task sets. */
     Service settle(Service service) {
         return stability.settle(service);
     }

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Which task sets have what they want. Unlike in deployments of ECS's own, a task without health checks is well as soon
- * as it runs.
+ * Updates the stability status of task sets. Unlike in ECS's own deployments, a task without health checks is healthy
+ * as soon as it runs.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_TaskSet.html">stabilityStatus</a>
  */
@@ -30,9 +30,9 @@ final class TaskSetStability {
      */
     private final Set<Long> fresh = new TreeSet<>();
 
-    TaskSetStability(Transaction edit, ServiceEventWriter diary) {
+    TaskSetStability(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
     }
 
     /** A set has been made or deleted. */
@@ -41,22 +41,22 @@ final class TaskSetStability {
         edit.due(0, EcsDeadline.LOOK_AT_SERVICE, service);
     }
 
-    /** Draws the conclusions from what has changed of an active service. */
+    /** Updates each task set of an active service, and the service's steady state. */
     Service settle(Service service) {
-        Service settled = service;
+        Service updated = service;
         for (Deployment each : service.deployments()) {
             TaskSet set = each.set();
             if (set != null && !fresh.contains(each.number())) {
-                settled = settled(settled, each, set);
+                updated = settled(updated, each, set);
             }
         }
-        boolean steady = !settled.deployments().isEmpty()
-                && settled.deployments().stream()
+        boolean steady = !updated.deployments().isEmpty()
+                && updated.deployments().stream()
                         .allMatch(each -> each.set() != null && each.set().steady());
-        if (steady == settled.steady()) {
-            return settled;
+        if (steady == updated.steady()) {
+            return updated;
         }
-        return steady ? diary.steady(settled.steady(true)) : settled.steady(false);
+        return steady ? diary.steady(updated.steady(true)) : updated.steady(false);
     }
 
     private Service settled(Service service, Deployment each, TaskSet set) {

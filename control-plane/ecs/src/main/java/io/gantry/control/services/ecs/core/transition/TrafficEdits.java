@@ -167,16 +167,18 @@ final class TrafficEdits {
                 if (!first || !forwardsOnlyTo(advanced.productionListenerRule(), green)) {
                     weigh(advanced.productionListenerRule(), green, blue, production, errors);
                 }
-                if (!first
-                        || !(forwardsOnlyTo(advanced.testListenerRule(), green)
-                                || (staging != null
-                                        && !hasHooks(revision)
-                                        && forwardsOnlyTo(advanced.testListenerRule(), blue)))) {
-                    weigh(advanced.testListenerRule(), green, blue, test, errors);
+                String testRule = advanced.testListenerRule();
+                if (!first || !keepsTestRule(testRule, green, blue, revision, staging)) {
+                    weigh(testRule, green, blue, test, errors);
                 }
             }
         }
         return errors.isEmpty() ? null : errors.getFirst();
+    }
+
+    private boolean keepsTestRule(
+            @Nullable String rule, String green, String blue, ServiceRevision revision, @Nullable Staging staging) {
+        return forwardsOnlyTo(rule, green) || (staging != null && !hasHooks(revision) && forwardsOnlyTo(rule, blue));
     }
 
     private boolean forwardsOnlyTo(@Nullable String rule, String group) {

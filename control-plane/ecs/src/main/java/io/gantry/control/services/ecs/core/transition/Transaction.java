@@ -321,7 +321,7 @@ final class Transaction implements Tx.Participant {
         }
     }
 
-    /** Settles the services that were touched and announces the dirty keys. */
+    /** Updates the status of the services that were touched, and announces the dirty keys. */
     @Override
     public void beforeCommit() {
         targetEvents.flush(services.events());

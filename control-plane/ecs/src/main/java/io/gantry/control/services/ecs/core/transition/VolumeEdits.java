@@ -56,19 +56,16 @@ final class VolumeEdits {
             edit.services().events().write(service, describe(row, restore, worker));
         }
         boolean deleted = wanted.deleteOnTermination() && !isKept(wanted);
+        var target = new Attachments.Target(
+                worker.id(),
+                InstanceHosts.capacityGib(worker),
+                choice.sizeGib(),
+                wanted.fileSystem(),
+                worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability()));
+        var attachment = new EbsVolume.Attachment(task, worker.instanceId(), deleted);
         return wanted.on(
                 Attachments.attach(
-                        edit.tx,
-                        row,
-                        restore,
-                        new Attachments.Target(
-                                worker.id(),
-                                InstanceHosts.capacityGib(worker),
-                                choice.sizeGib(),
-                                wanted.fileSystem(),
-                                worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability())),
-                        new EbsVolume.Attachment(task, worker.instanceId(), deleted),
-                        service == null ? null : service.toString()),
+                        edit.tx, row, restore, target, attachment, service == null ? null : service.toString()),
                 deleted);
     }
 
@@ -82,22 +79,15 @@ final class VolumeEdits {
     }
 
     private Resource<EbsVolume> create(String cluster, TaskId task, String zone, TaskVolume wanted, EbsVolume volume) {
-        InstallationIdentity realm = Check.present(edit.tx.realm(), "realm");
+        InstallationIdentity identity = Check.present(edit.tx.realm(), "realm");
 
-        return Resource.of(
-                        Ec2Ids.derive("vol", task.toString()),
-                        new EbsVolume(
-                                volume.spec().toBuilder().availabilityZone(zone).build(),
-                                volume.data(),
-                                volume.use(),
-                                null))
+        var model = new EbsVolume(
+                volume.spec().toBuilder().availabilityZone(zone).build(), volume.data(), volume.use(), null);
+        String taskArn = Arn.ecs(identity.region(), identity.account(), "task/" + cluster + '/' + task)
+                .toString();
+        return Resource.of(Ec2Ids.derive("vol", task.toString()), model)
                 .withTags(wanted.tags())
-                .plusTags(Map.of(
-                        "AmazonECSManaged",
-                        "true",
-                        "AmazonECSCreated",
-                        Arn.ecs(realm.region(), realm.account(), "task/" + cluster + '/' + task)
-                                .toString()));
+                .plusTags(Map.of("AmazonECSManaged", "true", "AmazonECSCreated", taskArn));
     }
 
     private String describe(Resource<EbsVolume> volume, Resource<EbsSnapshot> snapshot, Worker worker) {

@@ -155,7 +155,7 @@ final class WorkerEdits {
         return Transaction.done();
     }
 
-    /** The services of its tasks look again: what is on a draining machine has to be replaced. */
+    /** Also reconciles the services of its tasks, as those on a draining container instance have to be replaced. */
     Reply setStatus(SetWorkerStatus set) {
         if (set.status() == Worker.Status.INACTIVE) {
             return Transaction.refused(Cause.INVALID_PARAMETER, "A container instance is deregistered to end it.");
@@ -174,7 +174,7 @@ final class WorkerEdits {
         return Transaction.done();
     }
 
-    /** Everybody concerned looks at a machine whose status has changed. */
+    /** Reconciles the services and daemons of a container instance whose status has changed. */
     void moved(Worker worker) {
         edit.fleet().changed(worker);
         edit.touch(worker.id());
@@ -225,7 +225,7 @@ final class WorkerEdits {
         }
     }
 
-    /** Removes an inactive machine once nothing refers to it any more. */
+    /** Removes an inactive container instance once nothing refers to it any more. */
     void forget(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         if (worker == null || worker.status() != Worker.Status.INACTIVE) {

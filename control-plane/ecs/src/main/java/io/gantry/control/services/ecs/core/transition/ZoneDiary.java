@@ -16,16 +16,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Writes what is done to balance zones, in the words of ECS. */
+/** Writes the service events of rebalancing, in ECS's wording. */
 final class ZoneDiary {
     private final Transaction edit;
     private final ServiceEventWriter diary;
     private final ServiceTasks before;
 
-    /** With the census that a plan is judged by. */
-    ZoneDiary(Transaction edit, ServiceEventWriter diary, ServiceTasks before) {
+    /** Takes the tasks against which the plan is validated. */
+    ZoneDiary(Transaction edit, ServiceEventWriter events, ServiceTasks before) {
         this.edit = edit;
-        this.diary = diary;
+        this.diary = events;
         this.before = before;
     }
 

@@ -58,7 +58,7 @@ public final class VolumeSelector {
         }
     }
 
-    /** What a worker lacks to give a task its volume. */
+    /** The reason why a worker cannot give a task its volume. */
     public enum Missing {
         ATTRIBUTE,
         VOLUME,
@@ -262,15 +262,14 @@ public final class VolumeSelector {
         } else if (restores) {
             keep(row, null, latest);
         } else {
-            waitFor(
-                    row.id(),
-                    "%s. To start from (snapshot %s) of %s instead, tag the service with %s=%s"
-                            .formatted(
-                                    why,
-                                    latest.id(),
-                                    Instant.ofEpochSecond(latest.createdAtMillis() / 1000),
-                                    GantryTag.VOLUME_LOST.key(),
-                                    GantryTag.LATEST_SNAPSHOT));
+            String advice = "%s. To start from (snapshot %s) of %s instead, tag the service with %s=%s"
+                    .formatted(
+                            why,
+                            latest.id(),
+                            Instant.ofEpochSecond(latest.createdAtMillis() / 1000),
+                            GantryTag.VOLUME_LOST.key(),
+                            GantryTag.LATEST_SNAPSHOT);
+            waitFor(row.id(), advice);
         }
     }
 

@@ -1,4 +1,4 @@
-/** The EBS volumes of tasks and services: which volume a task gets, and on which worker. */
+/** Selects the EBS volume of a task, and the worker that can provide it. */
 @NullMarked
 package io.gantry.control.services.ecs.core.volume;
 
