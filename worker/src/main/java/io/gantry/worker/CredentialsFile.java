@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An access key in a file of AWS' own form; a new file counts from the next request on. While the file is away, the key
- * that was read last remains.
+ * Reads an access key from an AWS credentials file; a replaced file applies from the next request. While the file is
+ * missing, the last key stays in use.
  */
 final class CredentialsFile implements Supplier<AccessKey> {
     private final Path file;

@@ -11,9 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether this worker can start containers.
+ * Checks whether this worker can start containers.
  *
- * @param directories where the worker and its engine write
+ * @param directories where the worker and its container engine write
  * @param space null for a directory that cannot be measured
  */
 record ImpairmentCheck(
@@ -24,12 +24,12 @@ record ImpairmentCheck(
     /** A small file system is full only when less than this share of it is free. */
     private static final int MIN_FREE_PERCENT = 5;
 
-    /** A busy engine may miss one. */
+    /** A busy container engine may miss one. */
     private static final int MAX_PINGS = 2;
 
     /** Why it cannot, or null if it can. Blocks, for seconds at worst. */
     @Nullable String reason() {
-        // The disk comes first, as a full one can be why the engine is gone.
+        // The disk comes first, as a full one can be why the container engine is gone.
         for (Path directory : directories) {
             DiskSpace disk = space.apply(directory);
             if (disk != null && isLow(disk.freeBytes(), disk.bytes(), MIN_FREE_BYTES)) {

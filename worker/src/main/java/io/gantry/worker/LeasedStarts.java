@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins containers of tasks that need a lease only while there is one, and not before their guard knows of them. The
- * others begin at once.
+ * Starts containers of leased tasks only while the lease is valid, and only after the guard covers them. Other
+ * containers start at once.
  */
 final class LeasedStarts {
     private static final Logger log = LoggerFactory.getLogger(LeasedStarts.class);
@@ -61,7 +61,7 @@ final class LeasedStarts {
         }
     }
 
-    /** An engine may have made the container anew to start it. */
+    /** The container engine may have recreated the container to start it. */
     void began(AgentEvent.Started started, @Nullable LocalTask task) {
         Long lease = task == null ? null : task.spec().leaseMillis();
         if (lease != null) {

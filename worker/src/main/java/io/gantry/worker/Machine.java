@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** What this machine is. */
+/** Detects this machine's resources, attributes and capabilities. */
 final class Machine {
     private static final int UNITS_PER_CORE = 1024;
 
@@ -70,7 +70,7 @@ final class Machine {
         return ids;
     }
 
-    /** What holds for every worker, whatever runs its containers. */
+    /** The capabilities that every worker has, with any runtime. */
     static List<String> capabilities() {
         return List.of(
                 "ecs.capability.container-ordering",

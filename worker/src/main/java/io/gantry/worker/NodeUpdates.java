@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the list of nodes in each heartbeat to the endpoints and the engine, off the loop. */
+/** Applies the list of nodes in each heartbeat to the endpoints and the container engine, off the loop. */
 final class NodeUpdates implements Consumer<List<String>> {
     private static final Logger log = LoggerFactory.getLogger(NodeUpdates.class);
 

@@ -3,9 +3,9 @@ package io.gantry.worker;
 import io.gantry.common.time.Clock;
 import java.time.Duration;
 
-/** Notices when the machine's clock was set, by the one that never jumps. One thread at a time. */
+/** Detects jumps of the wall clock by comparing it with the monotonic clock. Not thread-safe. */
 final class SteadyTime {
-    // Clocks are brought in line slowly by less than this between two looks.
+    // Slewing adjusts the clock by less than this between two checks.
     private static final long TOLERANCE_MILLIS = 1_000;
 
     private final Clock clock;
@@ -17,18 +17,18 @@ final class SteadyTime {
         accept();
     }
 
-    /** By how much the clock was set ahead since the last look; 0 if it was not. */
+    /** By how much the clock was set ahead since the last check; 0 if it was not. */
     long jumpMillis() {
         long wall = clock.nowMillis() - wallMillis;
-        long steady = Duration.ofNanos(clock.nanoTime() - steadyNanos).toMillis();
-        if (Math.abs(wall - steady) > TOLERANCE_MILLIS) {
-            return wall - steady;
+        long monotonic = Duration.ofNanos(clock.nanoTime() - steadyNanos).toMillis();
+        if (Math.abs(wall - monotonic) > TOLERANCE_MILLIS) {
+            return wall - monotonic;
         }
         accept();
         return 0;
     }
 
-    /** From now on the clock is right as it is. */
+    /** Takes the current wall time as the new baseline. */
     void accept() {
         wallMillis = clock.nowMillis();
         steadyNanos = clock.nanoTime();

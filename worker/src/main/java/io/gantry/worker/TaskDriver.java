@@ -36,12 +36,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the worker's state: takes events one at a time, remembers what follows from them, and then has it done. */
+/**
+ * Holds the worker's state: applies events in order, journals the new state, and then executes the resulting actions.
+ */
 final class TaskDriver implements WorkerTasks {
     private static final Logger log = LoggerFactory.getLogger(TaskDriver.class);
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
-    /** So many events are remembered together at most. */
+    /** The largest number of events in one write to the journal. */
     private static final int BATCH = 128;
 
     private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(10);
@@ -65,7 +67,7 @@ final class TaskDriver implements WorkerTasks {
     private Consumer<GantryVolumeMessage> volumes = _ -> {};
     private final Queue<AgentEvent> posted = new ConcurrentLinkedQueue<>();
 
-    /** What a full disk could not take yet. It goes before everything that happened later. */
+    /** Events that a full disk has kept out of the journal. They are applied before later ones. */
     private final List<AgentEvent> unremembered = new ArrayList<>();
 
     private boolean retrying;
@@ -127,7 +129,7 @@ final class TaskDriver implements WorkerTasks {
         return state;
     }
 
-    /** Hands over an event from any thread. What comes at the same time is remembered together. */
+    /** Hands over an event from any thread. Concurrent events are journaled together. */
     void post(AgentEvent event) {
         posted.add(event);
         timers.run(this::takePosted);
@@ -144,7 +146,7 @@ final class TaskDriver implements WorkerTasks {
         takeUntilRemembered(batch);
     }
 
-    /** A full disk must not lose what a runtime said only once. */
+    /** Retries while the disk is full, as the runtime reports each event only once. */
     private void takeUntilRemembered(List<AgentEvent> events) {
         try {
             take(events);
@@ -171,7 +173,7 @@ final class TaskDriver implements WorkerTasks {
         }
     }
 
-    /** Takes events in their order, and has done what follows once it is all remembered. */
+    /** Applies events in order, and executes their actions once the new state is journaled. */
     void take(List<AgentEvent> latest) {
         List<AgentEvent> events = new ArrayList<>(unremembered);
         events.addAll(latest);
@@ -197,7 +199,7 @@ final class TaskDriver implements WorkerTasks {
             next = step.state();
             actions.addAll(step.actions());
         }
-        // The disk takes its time, and somebody waits for the container.
+        // Skips the slow disk write, which would delay the container's start.
         if (!all.stream().allMatch(AgentEvent::isToldAgain)) {
             journal.save(next);
         }
@@ -234,7 +236,7 @@ final class TaskDriver implements WorkerTasks {
         return state.open().values().anyMatch(task -> task.outlives(age));
     }
 
-    /** Ends tasks whose lease is over, and sees to it that somebody else would. */
+    /** Stops tasks whose lease has expired, and keeps the guard running. */
     void watchLease() {
         Fence current = fence;
         if (stopped || current == null) {
@@ -292,7 +294,7 @@ final class TaskDriver implements WorkerTasks {
                         () -> takeUntilRemembered(List.of(new AgentEvent.Tick())));
     }
 
-    /** Looks at the clock now and then, so that one that was set is noticed soon. */
+    /** Checks the clock periodically, so that a jump is detected soon. */
     void watchClock() {
         takeUntilRemembered(List.of(new AgentEvent.Tick()));
         if (!stopped) {

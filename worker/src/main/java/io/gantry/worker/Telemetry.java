@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Makes metrics and health messages of what the runtime reads off. */
+/** Builds metrics and health messages from the runtime's usage readings. */
 final class Telemetry {
     private static final double MIB = 1 << 20;
     private static final double NANOS_PER_SECOND = 1e9;

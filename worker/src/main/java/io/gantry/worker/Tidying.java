@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Has the runtime remove from time to time what no task needs. */
+/** Periodically tells the runtime to remove the images and volumes that no task needs. */
 final class Tidying {
     private static final Duration FIRST = Duration.ofMinutes(1);
     private static final Duration USUAL = Duration.ofMinutes(30);
@@ -20,9 +20,9 @@ final class Tidying {
     private final Timers timers;
 
     /**
-     * Made, but not begun.
+     * Schedules nothing until {@link #begin}.
      *
-     * @param interval zero if images are not cleaned up; the rest is all the same
+     * @param interval zero if images are not cleaned up; other leftovers are then removed at the default interval
      */
     Tidying(Supplier<AgentState> state, ContainerRuntime runtime, Duration interval, Timers timers) {
         this.state = state;
@@ -32,7 +32,7 @@ final class Tidying {
     }
 
     void begin() {
-        // What was left over by an earlier life does not wait for the regular round.
+        // The leftovers of an earlier process do not wait for the regular round.
         timers.after(interval.compareTo(FIRST) < 0 ? interval : FIRST, this::tidy);
     }
 

@@ -87,7 +87,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running worker. */
+/** Wires and starts the parts of a worker process. */
 public final class WorkerAgent implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkerAgent.class);
     private static final String FARGATE_POOL = "gantry.fargate-pool";
@@ -166,7 +166,7 @@ public final class WorkerAgent implements AutoCloseable {
     /**
      * Starts a worker; it adopts what an earlier one with the same data directory left running.
      *
-     * @throws RuntimeException if the data directory or the engine cannot be used
+     * @throws RuntimeException if the data directory or the container engine cannot be used
      */
     public static WorkerAgent start(WorkerConfig config) {
         CaBundle authorities;
@@ -329,7 +329,7 @@ public final class WorkerAgent implements AutoCloseable {
         }
     }
 
-    /** Adds the engine's directory to those whose disks must not fill. */
+    /** Adds the container engine's directory to those whose disks must not fill. */
     private ContainerRuntime watched(ContainerRuntime engine) {
         Path root = engine instanceof DockerRuntime docker ? docker.rootDirectory() : null;
         if (root != null) {
@@ -356,23 +356,21 @@ public final class WorkerAgent implements AutoCloseable {
                             .formatted(Collections.min(config.forbidden()).prohibition()));
         }
         usesEngine = engine;
-        return engine
-                ? DockerRuntime.connect(
-                        new DockerSettings(
-                                journal.identity().agentId(),
-                                config.cluster(),
-                                config.pullBehavior(),
-                                config.images(),
-                                vpcs,
-                                volumes,
-                                config.attributes().get(FARGATE_POOL + ".runtime"),
-                                config.efs(),
-                                config.dataDirectory().toAbsolutePath().resolve("firelens"),
-                                this::containerInstanceArn),
-                        injected,
-                        needs,
-                        events)
-                : new ProcessRuntime(config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
+        if (!engine) {
+            return new ProcessRuntime(config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
+        }
+        var settings = new DockerSettings(
+                journal.identity().agentId(),
+                config.cluster(),
+                config.pullBehavior(),
+                config.images(),
+                vpcs,
+                volumes,
+                config.attributes().get(FARGATE_POOL + ".runtime"),
+                config.efs(),
+                config.dataDirectory().toAbsolutePath().resolve("firelens"),
+                this::containerInstanceArn);
+        return DockerRuntime.connect(settings, injected, needs, events);
     }
 
     private Supplier<AccessKey> accessKey() {
@@ -444,7 +442,7 @@ public final class WorkerAgent implements AutoCloseable {
         }
     }
 
-    /** Lets what is being remembered be written; nothing more is taken up after that. */
+    /** Waits for the journal write in progress; no event is applied after that. */
     private void finishWork() {
         CountDownLatch done = new CountDownLatch(1);
         loop.run(() -> {

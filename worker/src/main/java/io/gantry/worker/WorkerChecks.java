@@ -1,5 +1,6 @@
 package io.gantry.worker;
 
+import io.gantry.common.doctor.Finding;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.LocalTask;
@@ -28,7 +29,7 @@ public final class WorkerChecks implements AutoCloseable {
     /**
      * Starts the rounds.
      *
-     * @param agentId labels the worker's containers; null if it uses no engine
+     * @param agentId labels the worker's containers; null if it uses no container engine
      */
     WorkerChecks(
             WorkerConfig config,
@@ -38,21 +39,19 @@ public final class WorkerChecks implements AutoCloseable {
             @Nullable String agentId) {
         EngineUse engine = agentId == null ? EngineUse.NONE : EngineUse.REQUIRED;
         Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
-        rounds = new CheckRounds(
-                new CheckRounds.Parts(
-                        () -> Stream.concat(
-                                        checks.get().cheap().stream(),
-                                        networks == null ? Stream.empty() : networks.findings().stream())
-                                .toList(),
-                        () -> checks.get().costly(),
-                        () -> checks.get().apiProbes(),
-                        () -> namespaces(logic, networks, agentId),
-                        logic::report),
-                config.network(),
-                Clock.system(),
-                checkLoop,
-                probeLoop);
+        var parts = new CheckRounds.Parts(
+                () -> cheapFindings(checks.get(), networks),
+                () -> checks.get().costly(),
+                () -> checks.get().apiProbes(),
+                () -> namespaces(logic, networks, agentId),
+                logic::report);
+        rounds = new CheckRounds(parts, config.network(), Clock.system(), checkLoop, probeLoop);
         logic.sendPlansTo(rounds::accept);
+    }
+
+    private static List<Finding> cheapFindings(HostChecks checks, @Nullable VpcNetworks networks) {
+        return Stream.concat(checks.cheap().stream(), networks == null ? Stream.empty() : networks.findings().stream())
+                .toList();
     }
 
     /** The checks for a worker with these settings, which need not run. */

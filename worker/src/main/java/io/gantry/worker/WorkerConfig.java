@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that can be set on a worker.
+ * The settings of a worker.
  *
  * @param endpoints of the control plane's nodes; any one will do
  * @param cluster name or ARN
@@ -149,7 +149,7 @@ public record WorkerConfig(
         forbidden = Set.copyOf(forbidden);
     }
 
-    /** What runs the containers. */
+    /** The choice of container runtime. */
     public enum Engine {
         /** Docker or Podman if one answers, processes otherwise. */
         AUTO,
@@ -231,22 +231,22 @@ public record WorkerConfig(
     }
 
     private static ImageSettings images(Settings settings, Path data) {
-        ImageSettings usual = ImageSettings.usual();
+        ImageSettings defaults = ImageSettings.usual();
         return new ImageSettings(
                 data.resolve("images.json"),
                 engineAuth(settings),
-                settings.duration("IMAGE_PULL_INACTIVITY_TIMEOUT", usual.inactivity()),
-                settings.duration("IMAGE_PULL_TIMEOUT", usual.limit()),
-                settings.integer("IMAGE_PULLS", usual.parallel(), 1, MOST_PULLS),
-                settings.integer("IMAGE_PULL_ATTEMPTS", usual.attempts(), 1, MOST_ATTEMPTS),
-                usual.firstPause(),
+                settings.duration("IMAGE_PULL_INACTIVITY_TIMEOUT", defaults.inactivity()),
+                settings.duration("IMAGE_PULL_TIMEOUT", defaults.limit()),
+                settings.integer("IMAGE_PULLS", defaults.parallel(), 1, MOST_PULLS),
+                settings.integer("IMAGE_PULL_ATTEMPTS", defaults.attempts(), 1, MOST_ATTEMPTS),
+                defaults.firstPause(),
                 new ImageSettings.Cleanup(
                         settings.duration(
-                                "IMAGE_CLEANUP_INTERVAL", usual.cleanup().interval()),
+                                "IMAGE_CLEANUP_INTERVAL", defaults.cleanup().interval()),
                         settings.duration(
-                                "IMAGE_MINIMUM_CLEANUP_AGE", usual.cleanup().minimumAge()),
+                                "IMAGE_MINIMUM_CLEANUP_AGE", defaults.cleanup().minimumAge()),
                         settings.integer(
-                                "IMAGES_DELETED_PER_CYCLE", usual.cleanup().perRound(), 1, Integer.MAX_VALUE),
+                                "IMAGES_DELETED_PER_CYCLE", defaults.cleanup().perRound(), 1, Integer.MAX_VALUE),
                         settings.list("IMAGE_CLEANUP_EXCLUDE", text -> text)),
                 settings.list("REGISTRY_MIRRORS", RegistryMirror::parse));
     }
@@ -326,7 +326,7 @@ public record WorkerConfig(
         return attributes;
     }
 
-    /** What the machine is and whose; what is not set is not said. */
+    /** Adds the attributes for the capacity provider and type, where they are set. */
     private static void capacity(Settings settings, Map<String, String> attributes) {
         String provider = settings.raw("CAPACITY_PROVIDER");
         if (provider != null && !provider.matches("[A-Za-z0-9_-]{1,128}")) {

@@ -33,8 +33,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a worker does, whatever runs its containers, keeps its journal, carries its messages and gives it time: the same
- * in a process of its own and in a simulation.
+ * Wires a worker's task driver and session. The runtime, journal, transport and clock are injected, so the same code
+ * runs in a worker process and in the simulator.
  */
 public final class WorkerLogic {
     private final TaskDriver tasks;
@@ -44,7 +44,7 @@ public final class WorkerLogic {
     private List<Path> directories = List.of();
 
     /**
-     * What a worker has around it.
+     * The injected dependencies of a worker.
      *
      * @param loop on which everything happens
      * @param blocking runs what may have to wait for the runtime
@@ -63,20 +63,26 @@ public final class WorkerLogic {
 
     /** A worker that has not begun. */
     public WorkerLogic(
-            Surroundings around, AgentSettings agent, SessionSettings settings, CredentialStore credentials) {
-        this.around = around;
-        loop = around.loop();
+            Surroundings collaborators, AgentSettings agent, SessionSettings settings, CredentialStore credentials) {
+        this.around = collaborators;
+        loop = collaborators.loop();
         tasks = new TaskDriver(
                 new Agent(agent),
-                around.journal(),
-                around.runtime(),
+                collaborators.journal(),
+                collaborators.runtime(),
                 credentials,
-                around.clock(),
+                collaborators.clock(),
                 loop,
-                around.blocking(),
-                around.fence());
+                collaborators.blocking(),
+                collaborators.fence());
         session = new ControlPlaneSession(
-                settings, around.transport(), around.signer(), around.clock(), loop, around.random(), tasks);
+                settings,
+                collaborators.transport(),
+                collaborators.signer(),
+                collaborators.clock(),
+                loop,
+                collaborators.random(),
+                tasks);
         tasks.reportTo(session::report, session::healthChanged);
         session.probeWith(this::probe);
     }
@@ -164,9 +170,9 @@ public final class WorkerLogic {
     }
 
     /**
-     * Takes over the containers of an earlier life and goes to the control plane.
+     * Adopts the containers of an earlier process and connects to the control plane.
      *
-     * @param found what the runtime had when it was looked at
+     * @param found the containers that the runtime listed at the start
      */
     public void begin(List<FoundContainer> found) {
         tasks.post(new AgentEvent.Restarted(found));
@@ -175,7 +181,7 @@ public final class WorkerLogic {
         loop.run(tasks::watchLease);
     }
 
-    /** Hands over what the runtime tells. May be called from any thread. */
+    /** Posts an event of the runtime. May be called from any thread. */
     public void post(AgentEvent event) {
         tasks.post(event);
     }

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What the listeners of one balancer share: networks, target groups and the idle timer. */
+/** The state that the listeners of one balancer share: networks, target groups and the idle timer. */
 final class Balancer {
     /** Client connections and UDP flows of one balancer; further ones are closed at once. */
     private static final int MAX_CLIENTS = 50_000;

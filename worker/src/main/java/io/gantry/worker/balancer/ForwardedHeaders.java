@@ -70,7 +70,7 @@ final class ForwardedHeaders {
         }
     }
 
-    /** The members of a header whose lines are lists with commas. */
+    /** The elements of a header whose lines are lists with commas. */
     static List<String> members(MultiMap headers, String name) {
         if (!headers.contains(name)) {
             return List.of();

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a target group does for a Service Connect endpoint: ejects outliers. */
+/** Ejects outliers from the target group of a Service Connect endpoint. */
 final class ServiceConnectGroup {
     /** Short, so that a request to a dead host is retried well within its timeout. */
     static final int CONNECT_TIMEOUT_MILLIS = 2_500;

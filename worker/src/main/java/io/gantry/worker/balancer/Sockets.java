@@ -93,11 +93,8 @@ final class Sockets {
             @Override
             public void userEventTriggered(ChannelHandlerContext context, Object event) {
                 if (event instanceof ShutdownEvent) {
-                    var _ = context.executor()
-                            .schedule(
-                                    () -> context.fireUserEventTriggered(event),
-                                    delay.toMillis(),
-                                    TimeUnit.MILLISECONDS);
+                    Runnable passOn = () -> context.fireUserEventTriggered(event);
+                    var _ = context.executor().schedule(passOn, delay.toMillis(), TimeUnit.MILLISECONDS);
                 } else {
                     context.fireUserEventTriggered(event);
                 }

@@ -89,18 +89,11 @@ final class UdpFrontend implements Frontend {
         if (group == null || target == null) {
             return null;
         }
-        var flow = new Flow(
-                client,
-                group,
-                target,
-                group.proxyProtocol()
-                        ? ProxyProtocol.relayed(
-                                true,
-                                client.hostAddress(),
-                                client.port(),
-                                balancer.environment.bindAddress(),
-                                listener.port())
-                        : new byte[0]);
+        byte[] header = group.proxyProtocol()
+                ? ProxyProtocol.relayed(
+                        true, client.hostAddress(), client.port(), balancer.environment.bindAddress(), listener.port())
+                : new byte[0];
+        var flow = new Flow(client, group, target, header);
         flows.put(client, flow);
         group.traffic().increment(Counter.NEW_CONNECTIONS);
         balancer.timed.add(flow);

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a worker can run a task at all. What it cannot do it refuses by name. */
+/** Validates that this worker can run a task; a rejection names the unsupported feature. */
 final class Admission {
     private static final Set<String> REGISTRY_AUTHENTICATION = Set.of("asm", "ecr");
     private static final Set<String> NETWORK_MODES = Set.of("", "bridge", "host", "none", "awsvpc");

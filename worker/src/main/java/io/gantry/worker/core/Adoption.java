@@ -4,7 +4,7 @@ import io.gantry.worker.core.LocalContainer.Phase;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Brings what the worker remembers and what its runtime has together again after a restart. */
+/** Reconciles the journaled tasks with the runtime's containers after a restart. */
 final class Adoption {
     static final String VANISHED = "ContainerVanishedError: the container was gone when the worker came back";
 

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The worker's mind. Every method is a function of its arguments and of the settings. */
+/** The worker's state machine. Every method is a pure function of its arguments and the settings. */
 public final class Agent {
     private final AgentSettings settings;
 
@@ -89,7 +89,7 @@ public final class Agent {
             if (!stop) {
                 return state;
             }
-            // Whoever asks for the end of a task that has ended has not heard of it.
+            // A stop request for a stopped task means that the control plane has missed its report.
             return finish(state, known.settled() ? known.unreported() : known.stopping(null));
         }
 
@@ -166,7 +166,7 @@ public final class Agent {
         private LocalTask started(LocalTask task, LocalContainer container, RuntimeFacts facts) {
             return switch (container.phase()) {
                 case STARTING -> task.with(container.running(facts));
-                // It ended before the news of its start arrived.
+                // It ended before its start event arrived.
                 case STOPPED ->
                     container.startedOnce() && container.facts() == null ? task.with(container.withFacts(facts)) : task;
                 case NEW, PULLING, WAITING, CREATING, CREATED, RUNNING, STOPPING -> task;

@@ -5,7 +5,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.AgentEvent.Stage;
 import java.util.List;
 
-/** Something the worker must do. Whatever comes of it returns as an {@link AgentEvent}. */
+/** A side effect that the worker must execute. Its result returns as an {@link AgentEvent}. */
 public sealed interface AgentAction {
 
     /** Bring the image here. */
@@ -17,10 +17,10 @@ public sealed interface AgentAction {
     /** Let it run. */
     record Start(ContainerKey key, String runtimeId) implements AgentAction {}
 
-    /** Forget the order to create or start it, and say so, unless that has begun; then it ends as it ends. */
+    /** Cancel a queued create or start and confirm it by an event; one that has begun completes. */
     record CallOff(ContainerKey key, Stage stage) implements AgentAction {}
 
-    /** Ask it to end, and end it when the time is over. */
+    /** Send the stop signal, and kill it after the timeout. */
     record Stop(ContainerKey key, String runtimeId, long timeoutMillis) implements AgentAction {}
 
     /** Remove what a stopped task left on the machine. */
@@ -36,9 +36,9 @@ public sealed interface AgentAction {
     /** Publish what the health checks of a task say now. */
     record TellHealth(String taskArn) implements AgentAction {}
 
-    /** Tell the control plane until it answers. */
+    /** Submit the report until the control plane acknowledges it. */
     record Report(TaskReport report) implements AgentAction {}
 
-    /** All containers of the task have ended: let go of what held them together. */
+    /** All containers of the task have ended: release the resources that they shared. */
     record Release(AcsTask task) implements AgentAction {}
 }

@@ -5,10 +5,10 @@ import io.gantry.common.model.ImageFallback;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something the worker learnt. Events may come late or twice. */
+/** An input of the worker's state machine. Events may arrive late or twice. */
 public sealed interface AgentEvent {
 
-    /** Whether a restart may forget it, as the runtime says then which containers there are. */
+    /** Whether it need not be journaled, as the runtime lists its containers after a restart. */
     default boolean isToldAgain() {
         return this instanceof Created;
     }
@@ -48,7 +48,7 @@ public sealed interface AgentEvent {
     /** The runtime could not do what an action asked for. */
     record Failed(ContainerKey key, Stage stage, String error) implements AgentEvent {}
 
-    /** An order was called off before it had begun, so nothing has come of it. */
+    /** An action was cancelled before it began, and had no effect. */
     record CalledOff(ContainerKey key, Stage stage) implements AgentEvent {}
 
     /** The container's health check came to another result. */

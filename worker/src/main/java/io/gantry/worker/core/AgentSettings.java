@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The worker's own waiting times and limits.
+ * The worker's timeouts and limits.
  *
  * @param stopTimeout for containers that do not bring their own
  * @param cleanupWait from a task's end to the removal of its containers
  * @param keptStoppedTasks the oldest beyond these are removed earlier
- * @param memoryWait how long a removed task is still known, so that it does not run again
- * @param reportBatch how long a change of a single container may wait for company
+ * @param removedTaskRetention how long a removed task is still known, so that it does not run again
+ * @param reportBatch how long a change of a single container may wait to be batched with others
  * @param forbidden what tasks may not have of the machine
  */
 public record AgentSettings(

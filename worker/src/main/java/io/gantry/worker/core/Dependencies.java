@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** In which order the containers of a task begin and end. */
+/** Decides the order in which the containers of a task start and stop. */
 final class Dependencies {
 
     /** Whether a container may be made now. */
@@ -101,7 +101,7 @@ final class Dependencies {
         return exitCode != null && exitCode == 0;
     }
 
-    /** When the patience of those who wait for {@code on} ends; null for never. */
+    /** The deadline for containers that wait for {@code on}; null for none. */
     private static @Nullable Long startDeadline(LocalContainer on) {
         Integer seconds = on.spec().startTimeout();
         RuntimeFacts facts = on.facts();
@@ -124,7 +124,7 @@ final class Dependencies {
         return earliest;
     }
 
-    /** Whether nobody who depends on {@code container} runs any more. */
+    /** Whether no container that depends on {@code container} still runs. */
     static boolean mayStop(LocalTask task, LocalContainer container) {
         FirelensTask firelens = container.spec().firelensConfiguration() == null ? null : FirelensTask.of(task.spec());
         for (LocalContainer other : task.containers()) {

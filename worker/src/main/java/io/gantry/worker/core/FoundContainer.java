@@ -18,9 +18,9 @@ public record FoundContainer(
     /**
      * How a container ended.
      *
-     * @param code null if nobody knows
-     * @param reason set for an end that is worth a word, such as running out of memory
-     * @param startedAtMillis when the run that ended had begun; null if nobody knows
+     * @param code null if unknown
+     * @param reason set for an abnormal exit, such as running out of memory
+     * @param startedAtMillis when the run that ended had begun; null if unknown
      */
     public record Exit(
             @Nullable Integer code,
@@ -32,7 +32,7 @@ public record FoundContainer(
             this(code, reason, atMillis, null);
         }
 
-        /** Whether both tell of one run. Not the order of times: clocks are set back. */
+        /** Whether both describe the same run. Not the order of times: clocks are set back. */
         boolean isOfSameRun(Exit other) {
             Long began = startedAtMillis;
             Long otherBegan = other.startedAtMillis;

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of stopped tasks: their containers are removed, later their memory. */
+/** Removes the containers of stopped tasks, and later forgets the tasks. */
 final class Housekeeping {
 
     private Housekeeping() {}

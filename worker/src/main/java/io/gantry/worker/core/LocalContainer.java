@@ -63,7 +63,7 @@ public record LocalContainer(
         }
     }
 
-    /** What its health check said last, and since when. */
+    /** The latest result of its health check, and since when it holds. */
     public record Checkup(
             Health health,
             @Nullable Long sinceMillis,
@@ -72,7 +72,7 @@ public record LocalContainer(
         static final Checkup NONE = new Checkup(Health.UNKNOWN, null, null, null);
     }
 
-    /** What the control plane knows of it. */
+    /** The state that the control plane has acknowledged. */
     public record Told(TaskStatus status, @Nullable String imageDigest, List<PortBinding> bindings) {
         static final Told NOTHING = new Told(TaskStatus.PENDING, null, List.of());
 
@@ -219,8 +219,8 @@ public record LocalContainer(
         return new LocalContainer(spec, phase, run, latest, imageDigest, told, retryAtMillis, imageFallback);
     }
 
-    LocalContainer told(Told news) {
-        return new LocalContainer(spec, phase, run, checkup, imageDigest, news, retryAtMillis, imageFallback);
+    LocalContainer told(Told acknowledged) {
+        return new LocalContainer(spec, phase, run, checkup, imageDigest, acknowledged, retryAtMillis, imageFallback);
     }
 
     /** Still running although asked to stop; asked again at the given time. */

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a port of a container, or a range of them, shows on this machine.
+ * The mapping of a container port, or a range of them, to this machine's ports.
  *
  * @param containerPort 0 for a range
  * @param hostPort 0 for a range

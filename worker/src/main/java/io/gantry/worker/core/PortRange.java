@@ -1,6 +1,6 @@
 package io.gantry.worker.core;
 
-/** Neighbouring ports, both ends included. */
+/** A range of consecutive ports, both ends included. */
 public record PortRange(int first, int last) {
     private static final int LARGEST = 65_535;
 

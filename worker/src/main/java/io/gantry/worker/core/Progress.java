@@ -8,7 +8,7 @@ import io.gantry.worker.core.LocalContainer.Phase;
 import java.time.Duration;
 import java.util.List;
 
-/** Moves the containers of one task as far as they can go now, and collects what must be done for it. */
+/** Advances the containers of one task as far as possible, and collects the resulting actions. */
 final class Progress {
     static final long STOP_RETRY_MILLIS = Duration.ofSeconds(10).toMillis();
     private static final int REASON_LIMIT = 1024;

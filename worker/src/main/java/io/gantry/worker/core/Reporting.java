@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the control plane must be told about a task, and when. One report at a time per task. */
+/** Decides what to report to the control plane about a task, and when. Each task has at most one report in flight. */
 final class Reporting {
     private final AgentSettings settings;
     private final long nowMillis;
@@ -62,7 +62,7 @@ final class Reporting {
         return "awsvpc".equals(task.spec().networkMode());
     }
 
-    /** Whoever ends as soon as it began is still told to have run. */
+    /** A task that stops right after its start is still reported as running first. */
     private static boolean ranUnnoticed(LocalTask task) {
         return task.status() == TaskStatus.STOPPED
                 && task.reported() != TaskStatus.RUNNING

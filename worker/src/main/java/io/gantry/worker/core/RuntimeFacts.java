@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime decided about a container that runs.
+ * The ids, addresses and ports that the runtime assigned to a running container.
  *
  * @param runtimeId the runtime's own name for it, in full
  * @param ipv4 its address on a bridge, if it has one

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the control plane is told about a task.
+ * A state change of a task, as reported to the control plane.
  *
  * @param number grows with each report of the task
  * @param containers those that changed since the last report
@@ -27,10 +27,11 @@ public record TaskReport(
     /** Whether the task has stopped with an error, of its own or of a container. */
     public boolean isFailure() {
         return status == TaskStatus.STOPPED
-                && (reason != null
-                        || containers.stream()
-                                .anyMatch(each ->
-                                        each.reason() != null && ImageFallback.ofAttribute(each.reason()) == null));
+                && (reason != null || containers.stream().anyMatch(TaskReport::hasError));
+    }
+
+    private static boolean hasError(ContainerReport container) {
+        return container.reason() != null && ImageFallback.ofAttribute(container.reason()) == null;
     }
 
     /** One container of a report. */

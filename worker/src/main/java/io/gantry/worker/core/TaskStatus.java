@@ -1,6 +1,6 @@
 package io.gantry.worker.core;
 
-/** How far a task or a container has come, as far as the control plane is told. */
+/** The status of a task or container, as reported to the control plane. */
 public enum TaskStatus {
     PENDING,
     RUNNING,

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker's side of its data plane: wires the nodes, writes the desired state, keeps the process running and passes
- * its status on. The process runs, and is polled, only while it has something to serve.
+ * The worker's side of its data plane: wires the balancer nodes, writes the desired state, keeps the process running
+ * and passes its status on. The process runs, and is polled, only while it has something to serve.
  */
 public final class BalancerHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BalancerHost.class);

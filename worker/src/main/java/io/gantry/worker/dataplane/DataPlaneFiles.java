@@ -66,7 +66,7 @@ record DataPlaneFiles(Path directory) {
             failingTasks = Objects.requireNonNullElse(failingTasks, List.of());
         }
 
-        /** The nodes and tasks that this process fails to serve, although {@code old} serves them. */
+        /** The balancer nodes and tasks that this process fails to serve, although {@code old} serves them. */
         List<String> regressionsFrom(Status old) {
             return Stream.concat(
                             old.healthyNodes().filter(id -> healthyNodes().noneMatch(id::equals)),

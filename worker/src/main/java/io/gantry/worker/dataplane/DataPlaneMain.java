@@ -29,7 +29,7 @@ public final class DataPlaneMain {
     private static final Logger log = LoggerFactory.getLogger(DataPlaneMain.class);
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** After so long without the control plane, a node yields a LAN address to a connected one. */
+    /** After so long without the control plane, a balancer node yields a LAN address to a connected one. */
     private static final Duration MAX_DISCONNECTED = Duration.ofSeconds(15);
 
     /** A successor takes the ports of the name servers as soon as they are released. */

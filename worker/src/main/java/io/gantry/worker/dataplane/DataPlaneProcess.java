@@ -152,7 +152,7 @@ public final class DataPlaneProcess {
                 .orElse(List.of());
     }
 
-    /** Writes a desired state that has only these nodes. */
+    /** Writes a desired state that has only these balancer nodes. */
     public void desire(long sequence, List<WiredNode> nodes) throws IOException {
         PrivateDirectory.ensure(files.directory());
         DataPlaneFiles.write(

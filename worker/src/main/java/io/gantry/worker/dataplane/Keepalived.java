@@ -48,10 +48,10 @@ final class Keepalived implements AutoCloseable {
 
     /**
      * The configuration. The router id is the last octet, as a range has at most 256 addresses. The delay keeps the
-     * address in place when all nodes lose the control plane at about the same time.
+     * address in place when all balancer nodes lose the control plane at about the same time.
      *
      * @param inherited addresses that a predecessor left in place; as their master, keepalived claims them before the
-     *     other node misses it
+     *     other balancer node misses it
      */
     static String render(List<WiredNode> nodes, ToIntFunction<String> priorities, Set<String> inherited) {
         var text =
@@ -79,7 +79,7 @@ final class Keepalived implements AutoCloseable {
         return text.toString();
     }
 
-    /** Starts, reloads or stops keepalived so that it offers the addresses of these nodes. */
+    /** Starts, reloads or stops keepalived so that it offers the addresses of these balancer nodes. */
     void reconcile(List<WiredNode> nodes, boolean current) throws IOException, InterruptedException {
         if (nodes.isEmpty()) {
             close();
@@ -127,7 +127,7 @@ final class Keepalived implements AutoCloseable {
 
     /**
      * Suspends another data plane's keepalived, and kills it on close. It then neither hands its addresses to the other
-     * node, which would cut their connections, nor is restarted in between.
+     * balancer node, which would cut their connections, nor is restarted in between.
      */
     static Closeable abandon(Path directory) throws IOException, InterruptedException {
         List<ProcessHandle> running = processes(directory);

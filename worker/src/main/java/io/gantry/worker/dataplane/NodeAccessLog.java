@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the access log of a node in step with its configuration. Called on the main thread. */
+/** Keeps the access log of a balancer node in step with its configuration. Called on the main thread. */
 final class NodeAccessLog {
     private static final int REGION_FIELD = 3;
 
@@ -20,7 +20,7 @@ final class NodeAccessLog {
         this.directory = directory;
     }
 
-    /** Null if the node has no access log. */
+    /** Null if the balancer node has no access log. */
     @Nullable AccessLog log() {
         return log;
     }

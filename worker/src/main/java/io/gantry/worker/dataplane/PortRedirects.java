@@ -75,7 +75,7 @@ final class PortRedirects {
         return script.toString();
     }
 
-    /** Needed only in the host's namespace; another one ends with its task or node. */
+    /** Needed only in the host's namespace; another one ends with its task or balancer node. */
     void remove() throws IOException {
         if (applied != null) {
             shell.run("add table ip %1$s\ndelete table ip %1$s\n".formatted(table), "nft", "-f", "-");

@@ -156,7 +156,7 @@ final class Replacement {
     }
 
     private boolean isDrained(long pid, Desired old, Duration since) throws IOException {
-        // A node that has stopped listening closes its connections by itself.
+        // A balancer node that has stopped listening closes its connections by itself.
         boolean emulated = old.nodes().stream().anyMatch(wired -> wired.namespace() == null);
         if (since.compareTo(emulated ? ServedNode.GRACE.plus(DRAIN_POLL) : DRAIN_POLL) < 0) {
             return false;
@@ -177,14 +177,12 @@ final class Replacement {
 
     private static List<Path> namespaces(Desired desired) {
         Path clients = Path.of(desired.serviceConnect().directory());
-        return Stream.concat(
-                        desired.nodes().stream()
-                                .flatMap(wired -> Stream.ofNullable(wired.namespace()))
-                                .map(Path::of),
-                        desired.serviceConnect().namespaces().stream()
-                                .flatMap(namespace -> namespace.clients().stream())
-                                .map(client ->
-                                        WiredClient.of(clients, client.task()).namespace()))
-                .toList();
+        Stream<Path> ofBalancerNodes = desired.nodes().stream()
+                .flatMap(wired -> Stream.ofNullable(wired.namespace()))
+                .map(Path::of);
+        Stream<Path> ofClients = desired.serviceConnect().namespaces().stream()
+                .flatMap(namespace -> namespace.clients().stream())
+                .map(client -> WiredClient.of(clients, client.task()).namespace());
+        return Stream.concat(ofBalancerNodes, ofClients).toList();
     }
 }

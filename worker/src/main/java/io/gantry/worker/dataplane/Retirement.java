@@ -31,7 +31,7 @@ final class Retirement {
      * The old process releases its name servers and LAN addresses, and closes each HTTP connection after its next
      * response, which comes from the latest targets.
      *
-     * @param stopListening for nodes with emulated awsvpc, whose connections cannot be redirected
+     * @param stopListening for balancer nodes with emulated awsvpc, whose connections cannot be redirected
      */
     static Desired retired(Desired old, Desired latest, boolean stopListening) {
         var nodes = new ArrayList<WiredNode>();
@@ -44,8 +44,8 @@ final class Retirement {
     }
 
     /**
-     * A running node keeps the address that it has bound. Naming another one takes it out of the comparison of
-     * {@link SharedListeners}, where it would cut its connections or stop other nodes.
+     * A running balancer node keeps the address that it has bound. Naming another one takes it out of the comparison of
+     * {@link SharedListeners}, where it would cut its connections or stop other balancer nodes.
      */
     private static WiredNode retired(WiredNode wired, BalancerConfig latest, boolean stopListening) {
         BalancerNode node = wired.node();

@@ -4,7 +4,7 @@ package io.gantry.worker.dataplane;
 enum Role {
     ALONE,
 
-    /** Takes the new connections, while the old process still holds the usual ports. */
+    /** Takes the new connections, while the old process still holds the listeners' own ports. */
     SUCCESSOR,
 
     /** Finishes the connections that it has. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one {@link BalancerServer} in step with its node. Called on the main thread. */
+/** Keeps one {@link BalancerServer} in step with its balancer node. Called on the main thread. */
 final class ServedNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedNode.class);
     private static final int TCP = 6;
@@ -39,10 +39,10 @@ final class ServedNode implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 180;
     private static final Duration RETRY = Duration.ofSeconds(2);
 
-    /** For the requests under way when a node stops listening. */
+    /** For the requests under way when a balancer node stops listening. */
     static final Duration GRACE = Duration.ofSeconds(30);
 
-    /** How long a node may be behind the other one on its machine before it stops listening. */
+    /** How long a balancer node may be behind the other one on its machine before it stops listening. */
     private static final Duration MAX_LAG = Duration.ofMillis(700);
 
     /** If awsvpc is emulated, it has no namespace, and the Vert.x instance is the host's. */
@@ -149,7 +149,7 @@ final class ServedNode implements AutoCloseable {
         }
     }
 
-    /** Renews the redirects until the usual ports are bound. */
+    /** Renews the redirects until the listeners' own ports are bound. */
     private void redirect() {
         redirecting = successor || (redirecting && error != null);
         if (!redirecting || redirects == null || running == null) {
@@ -169,8 +169,7 @@ final class ServedNode implements AutoCloseable {
 
     private Set<Side> sides() {
         Set<Side> sides = EnumSet.noneOf(Side.class);
-        // The tasks of a worker that is down cannot be sent to another node, so a stale one serves
-        // them.
+        // The tasks of a worker that is down cannot be sent to another balancer node, so a stale one serves them.
         if (!stale) {
             sides.add(Side.HOST);
         }

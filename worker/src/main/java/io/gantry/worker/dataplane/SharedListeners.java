@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Compares the configurations of the nodes that share a loopback address. Each node publishes a digest in a directory
- * of the machine. A node whose worker is down must not keep accepting its share of the connections once the other node
- * has newer targets.
+ * Compares the configurations of the balancer nodes that share a loopback address. Each publishes a digest in a
+ * directory of the machine. One whose worker is down must not keep accepting its share of the connections once the
+ * other has newer targets.
  */
 record SharedListeners(Path directory, long pid) {
     record Published(long pid, long sequence, String digest) {}
@@ -31,7 +31,7 @@ record SharedListeners(Path directory, long pid) {
         return new Published(pid, sequence, UUID.nameUUIDFromBytes(content).toString());
     }
 
-    /** Announces that a node accepts connections. */
+    /** Announces that a balancer node accepts connections. */
     void publish(BalancerNode node, Published published) throws IOException {
         PrivateDirectory.ensure(directory);
         DataPlaneFiles.write(file(node), published);

@@ -151,7 +151,7 @@ final class ZoneIndex {
         return negativeAuthority;
     }
 
-    /** The node of a name in this zone, or the wildcard that matches it (RFC 4592). */
+    /** The records of a name in this zone, or of the wildcard that matches it (RFC 4592). */
     @Nullable Node find(Name name) {
         Name child = null;
         Name encloser = name;

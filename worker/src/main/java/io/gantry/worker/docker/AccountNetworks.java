@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each account but the worker's own a bridge network, in place of the engine's default one. Docker separates its
- * bridges from each other; Podman's, and VPCs, need the {@link BridgeFilter}.
+ * Gives each account but the worker's own a bridge network, in place of the container engine's default one. Docker
+ * separates its bridges from each other; Podman's, and VPCs, need the {@link BridgeFilter}.
  */
 public final class AccountNetworks {
     private static final Logger log = LoggerFactory.getLogger(AccountNetworks.class);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where containers on the engine's default network reach the machine. */
+/** Finds the address at which containers on the container engine's default network reach the machine. */
 final class BridgeAddress {
     private static final Logger log = LoggerFactory.getLogger(BridgeAddress.class);
     static final String INTERFACE = "com.docker.network.bridge.name";

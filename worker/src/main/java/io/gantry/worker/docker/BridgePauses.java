@@ -45,7 +45,7 @@ final class BridgePauses {
                 || (DockerCalls.isFunction(task) && !TaskNetworks.isAwsvpc(task));
     }
 
-    /** The engine's name of the container that holds a container's network. */
+    /** The container engine's name of the container that holds a container's network. */
     static String networkHolder(AcsTask task, String container) {
         return ContainerNames.container(task, areUsedBy(task) ? PauseContainers.NAME + '~' + container : container);
     }

@@ -34,10 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes containers with everything that must be there before them: volumes, shared namespaces, the cgroup of the task,
- * free rows of ports.
- */
+/** Creates containers and their prerequisites: volumes, shared namespaces, the task's cgroup and free port ranges. */
 final class ContainerMaker {
     private static final Logger log = LoggerFactory.getLogger(ContainerMaker.class);
     private static final String NVIDIA = "nvidia";
@@ -112,15 +109,15 @@ final class ContainerMaker {
         if (ports.hasRanges() || (vpc == null && PortPlan.keepsDynamicPorts(container))) {
             movable.put(order.key(), order);
         }
-        DockerPlanner.Frame frame = prepare(task, vpc);
-        CreateContainerCmd command = planner.plan(client, task, container, ports, frame);
+        DockerPlanner.Frame shared = prepare(task, vpc);
+        CreateContainerCmd command = planner.plan(client, task, container, ports, shared);
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
         DockerStorage.label(task, command);
 
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         accounts.assign(task, host);
-        // A terminal has no frames from which LogFrames could restore an old engine's newlines.
+        // A terminal has no frames from which LogFrames could restore an old container engine's newlines.
         boolean losesNewlines = beforeDocker23 && Boolean.TRUE.equals(command.isTty());
         if (kind != EngineKind.PODMAN
                 && !losesNewlines
@@ -136,7 +133,7 @@ final class ContainerMaker {
         if (selinux) {
             SelinuxLabels.relabelMounts(host);
         }
-        String pauseId = frame.pauseId();
+        String pauseId = shared.pauseId();
         if (kind != EngineKind.PODMAN || vpc == null || pauseId == null) {
             return create(order, command);
         }
@@ -176,7 +173,7 @@ final class ContainerMaker {
         }
     }
 
-    /** What the engine left out, such as a limit of swap on a kernel that does not count it. */
+    /** What the container engine left out, such as a limit of swap on a kernel that does not count it. */
     private static void warn(ContainerKey key, String[] warnings) {
         for (String warning : warnings == null ? new String[0] : warnings) {
             log.atWarn()
@@ -213,8 +210,8 @@ final class ContainerMaker {
     }
 
     /**
-     * Lets a container run. One whose row of ports was taken in the meantime is made again with other ports; so its id
-     * may change.
+     * Lets a container run. One whose range of ports was taken in the meantime is made again with other ports; so its
+     * id may change.
      *
      * @return the id of the container that runs
      */

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops containers: their own stop signal, then, after the time they are given, the end. The engine is not asked to
- * wait in between, as its own stop does, and only for a few ends at a time: Docker 20.10 comes to a standstill when
- * some hundred containers have to be killed at the same moment.
+ * Stops containers: sends their stop signal, then SIGKILL after the timeout. The worker waits in between instead of the
+ * container engine, and limits concurrent signals: Docker 20.10 hangs when some hundred containers are killed at once.
  */
 final class ContainerStops {
     private static final Logger log = LoggerFactory.getLogger(ContainerStops.class);
@@ -39,13 +38,13 @@ final class ContainerStops {
     /**
      * Returns once the container does not run any more.
      *
-     * @param patienceMillis between the signal and the end
+     * @param timeoutMillis between the stop signal and SIGKILL
      */
-    void stop(String id, long patienceMillis) throws InterruptedException {
+    void stop(String id, long timeoutMillis) throws InterruptedException {
         CompletableFuture<Void> end = running.end(id);
         try {
             if (signal(id)) {
-                end.get(patienceMillis, TimeUnit.MILLISECONDS);
+                end.get(timeoutMillis, TimeUnit.MILLISECONDS);
             }
         } catch (TimeoutException ignoresSignals) {
             kill(id);
@@ -56,7 +55,7 @@ final class ContainerStops {
         }
     }
 
-    /** Remembers how a container wants to be told; to be called before it is stopped. */
+    /** Records a container's stop signal; call it before the container is stopped. */
     void know(InspectContainerResponse container) {
         // The library has no getter for it, and keeps what it does not know at the root only.
         if (container.getRawValues().get("Config") instanceof Map<?, ?> config
@@ -96,7 +95,7 @@ final class ContainerStops {
         }
     }
 
-    /** For a container whose end nobody waits for. Asked once, however often it is seen. */
+    /** Kills a container that no task accounts for; once, however often it is seen. */
     void killUnwanted(String id) {
         if (!unwanted.add(id)) {
             return;

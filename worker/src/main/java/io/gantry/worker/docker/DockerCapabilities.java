@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The capability attributes that follow from an engine's description of itself. */
+/** Derives the capability attributes from the container engine's info. */
 final class DockerCapabilities {
     /** Besides json-file and none, which every engine has. */
     private static final Set<String> LOG_DRIVERS = Set.of("syslog", "journald", "fluentd", "gelf");

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Docker Engine API objects that come as texts inside a container, laid over what was made from its other members.
- * Keys that are not known here are refused by name.
+ * Merges the Docker Engine API objects that a container carries as JSON strings over the configuration built from its
+ * other members. Unknown keys are rejected by name.
  */
 final class DockerConfigMerge {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -132,7 +132,7 @@ final class DockerConfigMerge {
             throw new IllegalArgumentException("docker hostConfig: " + wrongShape.getOriginalMessage(), wrongShape);
         }
         if (shipsLogs()) {
-            // The worker ships these files; the engine's own awslogs driver would call AWS.
+            // The worker ships these files; the container engine's own awslogs driver would call AWS.
             host.withLogConfig(rotatedFiles());
         }
         if (networkDisabled()) {

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the engine's view of a container. */
+/** Converts the container engine's inspect response to runtime facts and exits. */
 final class DockerFacts {
     static final String OUT_OF_MEMORY = "OutOfMemoryError: Container killed due to memory usage";
 
@@ -104,14 +104,15 @@ final class DockerFacts {
         List<InspectContainerResponse.Mount> mounts = seen.getMounts();
         return mounts == null
                 ? List.of()
-                : mounts.stream()
-                        .map(mount -> new RuntimeFacts.Mount(
-                                mount.getName(),
-                                shownSource(seen, mount.getSource()),
-                                mount.getDestination() == null
-                                        ? null
-                                        : mount.getDestination().getPath()))
-                        .toList();
+                : mounts.stream().map(each -> mount(seen, each)).toList();
+    }
+
+    private static RuntimeFacts.Mount mount(InspectContainerResponse seen, InspectContainerResponse.Mount mount) {
+        var destination = mount.getDestination();
+        return new RuntimeFacts.Mount(
+                mount.getName(),
+                shownSource(seen, mount.getSource()),
+                destination == null ? null : destination.getPath());
     }
 
     /** The path of an EFS mount has the agent id, from which all containers' metadata ids derive. */

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who guards containers of an engine: a process beside the worker or, if the worker is a container itself and would
- * take any such process with it, another container of the worker's own image.
+ * Chooses the guard for a container engine's containers: a process beside the worker or, if the worker runs in a
+ * container whose end would kill that process, a second container of the worker's image.
  */
 final class DockerGuards {
     private static final Logger log = LoggerFactory.getLogger(DockerGuards.class);

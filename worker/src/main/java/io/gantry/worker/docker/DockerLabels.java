@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Labels by which containers tell whose they are. */
+/** The labels that identify a container's worker and task. */
 final class DockerLabels {
     static final String PREFIX = "io.gantry.";
     static final String AGENT = "io.gantry.agent";

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says in the engine's words how a container of a task is to be made. */
+/** Builds the container engine's create request for a container of a task. */
 final class DockerPlanner {
     private final DockerSettings settings;
     private final InjectedEnvironment injected;
@@ -30,7 +30,7 @@ final class DockerPlanner {
     }
 
     /**
-     * What was made for the whole task before.
+     * The resources that were created for the whole task.
      *
      * @param pauseId the container that holds shared namespaces; null if nothing is shared
      * @param cgroupParent holds all containers to the limits of the task; null if there is none
@@ -40,7 +40,7 @@ final class DockerPlanner {
     record Frame(
             @Nullable String pauseId, @Nullable String cgroupParent, boolean inVpc, Map<String, Path> efsSources) {}
 
-    CreateContainerCmd plan(DockerClient client, AcsTask task, AcsContainer container, PortPlan ports, Frame frame) {
+    CreateContainerCmd plan(DockerClient client, AcsTask task, AcsContainer container, PortPlan ports, Frame shared) {
         DockerConfigMerge merge = DockerConfigMerge.of(container);
         HostConfig host = HostConfig.newHostConfig();
         NamespacePlan.applyNetwork(task, container, host);
@@ -48,18 +48,18 @@ final class DockerPlanner {
             host.withPortBindings(ports.bindings());
         }
         MountPlan.apply(task, container, host);
-        ResourcePlan.apply(task, container, frame.cgroupParent(), host);
+        ResourcePlan.apply(task, container, shared.cgroupParent(), host);
         merge.mergeInto(host);
-        MountPlan.addEfs(task, container, frame.efsSources(), host);
+        MountPlan.addEfs(task, container, shared.efsSources(), host);
         if (settings.fargateRuntime() != null && task.onFargate()) {
             host.withRuntime(settings.fargateRuntime());
         }
         String networkMode = host.getNetworkMode();
-        NamespacePlan.applySharing(task, frame.pauseId(), host);
+        NamespacePlan.applySharing(task, shared.pauseId(), host);
         CreateContainerCmd command = client.createContainerCmd(String.valueOf(container.image()))
                 .withName(ContainerNames.container(task, container.name()))
                 .withHostConfig(host)
-                .withEnv(environment(client, task, container, networkMode, frame));
+                .withEnv(environment(client, task, container, networkMode, shared));
         if (!container.command().isEmpty()) {
             command.withCmd(container.command());
         }
@@ -72,12 +72,12 @@ final class DockerPlanner {
     }
 
     private List<String> environment(
-            DockerClient client, AcsTask task, AcsContainer container, @Nullable String networkMode, Frame frame) {
+            DockerClient client, AcsTask task, AcsContainer container, @Nullable String networkMode, Frame shared) {
         Map<String, String> environment = new TreeMap<>();
         String workerAddress = switch (String.valueOf(networkMode)) {
             case "host" -> "127.0.0.1";
             case "bridge", "default" -> bridgeGateway;
-            case "awsvpc" -> frame.inVpc() ? TaskNetworks.ENDPOINT_ADDRESS : bridgeGateway;
+            case "awsvpc" -> shared.inVpc() ? TaskNetworks.ENDPOINT_ADDRESS : bridgeGateway;
             default -> "";
         };
         if (!workerAddress.isEmpty()) {

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Containers of a Docker or Podman engine. */
+/** Runs containers on a container engine, Docker or Podman. */
 public final class DockerRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(DockerRuntime.class);
 
@@ -280,7 +280,7 @@ public final class DockerRuntime implements ContainerRuntime {
         });
     }
 
-    /** Looks again: an order whose answer was lost may have been carried out all the same. */
+    /** Inspects the container, as a request whose response was lost may have succeeded. */
     private void requireRunning(AgentAction.Start order, RuntimeException failure) {
         try {
             FoundContainer now = failure instanceof DockerException ? null : inspect(order.runtimeId());

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link DockerRuntime} must know of its worker.
+ * The worker's settings and services that a {@link DockerRuntime} needs.
  *
  * @param agentId marks our containers
  * @param cluster shown as a label
  * @param networks connects tasks in network mode awsvpc
  * @param volumes mounts the EBS volumes of tasks
- * @param fargateRuntime the engine's runtime for Fargate tasks, such as runsc; null for its default
+ * @param fargateRuntime the container engine's runtime for Fargate tasks, such as runsc; null for its default
  * @param efs holds the EFS file systems
  * @param firelens holds the files of log routers; null if tasks cannot have one
  * @param instanceArn names the worker's account; null until the worker has registered

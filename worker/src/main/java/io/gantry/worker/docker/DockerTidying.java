@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes images that nobody needs, and volumes of tasks that nobody knows. */
+/** Removes unused images, and the volumes of unknown tasks. */
 final class DockerTidying {
     private static final Logger log = LoggerFactory.getLogger(DockerTidying.class);
 
@@ -42,7 +42,7 @@ final class DockerTidying {
     /**
      * One round.
      *
-     * @param known asked after the look at what there is, so that nothing new seems to be unknown
+     * @param known called after the volumes are listed, so that a new task's do not seem orphaned
      */
     void tidy(Supplier<? extends Collection<AcsTask>> known) {
         try {
@@ -68,7 +68,7 @@ final class DockerTidying {
         return wanted;
     }
 
-    /** Whoever prefers what is here wants it to stay, as with Amazon's agent. */
+    /** The pull behaviour that prefers cached images disables their cleanup, as with Amazon's agent. */
     private boolean cleansImages() {
         return settings.pullBehavior() != PullBehavior.PREFER_CACHED
                 && !settings.images().cleanup().interval().isZero();

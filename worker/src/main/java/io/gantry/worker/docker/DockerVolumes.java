@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The engine's volumes of a task. */
+/** Creates and removes a task's volumes in the container engine. */
 final class DockerVolumes {
     private static final Logger log = LoggerFactory.getLogger(DockerVolumes.class);
 
@@ -101,7 +101,7 @@ final class DockerVolumes {
         }
     }
 
-    /** A shared volume outlives everybody, so it does not carry anybody's name. */
+    /** A shared volume outlives its task, so it has no owner's labels. */
     private Map<String, String> labels(AcsTask task, AcsVolume volume) {
         Map<String, String> labels = new TreeMap<>();
         AcsVolume.DockerVolume docker = volume.dockerVolumeConfiguration();

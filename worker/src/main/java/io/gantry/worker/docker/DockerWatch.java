@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns what becomes of our containers: from the engine's events, and by looking for itself when the stream of events
- * was cut or a while has passed. While the engine does not answer nothing is said about any container.
+ * Tracks this worker's containers through the container engine's events, and reconciles with its container list
+ * periodically and after the event stream was cut. While the engine does not answer, no change is reported.
  */
 final class DockerWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DockerWatch.class);
@@ -60,7 +60,7 @@ final class DockerWatch implements AutoCloseable {
         loop.after(LOOK_INTERVAL, this::lookRegularly);
     }
 
-    /** From now on an end of the container is told, once. To be called before it begins. */
+    /** Reports the container's next exit, once. To be called before it begins. */
     void runs(ContainerKey key, String id) {
         running.add(key, id);
     }
@@ -70,14 +70,14 @@ final class DockerWatch implements AutoCloseable {
         running.abandon(key, id);
     }
 
-    /** Remembers how a container wants to be stopped. */
+    /** Records a container's stop signal. */
     void know(InspectContainerResponse container) {
         stops.know(container);
     }
 
-    /** Stops a container and tells its end, also if it has ended before. */
-    void stop(ContainerKey key, String id, long patienceMillis) throws InterruptedException {
-        stops.stop(id, patienceMillis);
+    /** Stops a container and reports its exit, also if it has ended before. */
+    void stop(ContainerKey key, String id, long timeoutMillis) throws InterruptedException {
+        stops.stop(id, timeoutMillis);
         lookAt(key, id);
     }
 
@@ -96,7 +96,7 @@ final class DockerWatch implements AutoCloseable {
                     .withLabelFilter(Map.of(DockerLabels.AGENT, agentId))
                     .withEventTypeFilter("container")
                     .exec(fresh);
-            // Some engines say nothing until there is an event to tell.
+            // Some engines send no response until the first event.
             loop.after(STREAM_PATIENCE, () -> lookOnceStarted(fresh));
         } catch (RuntimeException failure) {
             fresh.onError(failure);
@@ -114,10 +114,10 @@ final class DockerWatch implements AutoCloseable {
         loop.after(LOOK_INTERVAL, this::lookRegularly);
     }
 
-    /** What cannot be seen now is seen by the next regular look. */
-    private void attempt(Runnable question) {
+    /** Logs a failed query; the next periodic reconciliation makes up for it. */
+    private void attempt(Runnable query) {
         try {
-            question.run();
+            query.run();
         } catch (RuntimeException failure) {
             if (!closed) {
                 log.atWarn().addKeyValue("error", PullErrors.words(failure)).log("engine does not answer");
@@ -125,7 +125,7 @@ final class DockerWatch implements AutoCloseable {
         }
     }
 
-    /** Finds what the events did not tell. */
+    /** Compares the tracked runs with the engine's containers, to find missed events. */
     private void look() {
         List<RunningContainers.Run> before = running.all();
         Map<String, Container> there = new HashMap<>();
@@ -152,7 +152,7 @@ final class DockerWatch implements AutoCloseable {
         return new Exit(null, VANISHED, System.currentTimeMillis());
     }
 
-    /** Seen running twice although nobody wants them to. */
+    /** Kills untracked containers that two reconciliations in a row have seen running. */
     private void stopUnwanted(Map<String, Container> there) {
         Set<String> seen = new HashSet<>();
         Map<ContainerKey, String> wanted = running();
@@ -177,8 +177,8 @@ final class DockerWatch implements AutoCloseable {
         }
     }
 
-    private void inBackground(Runnable question) {
-        Thread.startVirtualThread(() -> attempt(question));
+    private void inBackground(Runnable query) {
+        Thread.startVirtualThread(() -> attempt(query));
     }
 
     /** Reports the health of a running container. */
@@ -196,7 +196,7 @@ final class DockerWatch implements AutoCloseable {
                 .exec();
     }
 
-    /** Finds out soon what became of a container. */
+    /** Inspects a container in the background, and reports its exit if it has ended. */
     void lookAt(ContainerKey key, String id) {
         inBackground(() -> running.inspect(running.orNew(key, id), vanished()));
     }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the engine over a connection of its own. */
+/** Checks the container engine over a connection of its own. */
 public final class EngineChecks implements AutoCloseable {
     private static final int PULL_TIMEOUT_SECONDS = 60;
     private static final int MAX_LISTED = 20;

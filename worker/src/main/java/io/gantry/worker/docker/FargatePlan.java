@@ -27,7 +27,7 @@ final class FargatePlan {
         // The task's cgroup has the same limit, but not every worker can create one.
         host.withPidsLimit(TaskLimits.of(task).processes());
         if (host.getMemorySwap() == null) {
-            // Fargate has no swap, and the engine's default is as much again as the memory.
+            // Fargate has no swap, and the container engine's default is as much again as the memory.
             host.withMemorySwap(host.getMemory());
         }
         List<Ulimit> ulimits = new ArrayList<>();

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for rows of free ports on this machine. A row may be taken by somebody else before it is used; whoever uses it
- * must be ready to ask again.
+ * Finds ranges of free ports on this machine. Another process may take a range before it is used, so the caller must be
+ * ready to retry.
  */
 final class HostPorts {
     private static final Logger log = LoggerFactory.getLogger(HostPorts.class);
@@ -31,7 +31,7 @@ final class HostPorts {
         next = ThreadLocalRandom.current().nextInt(first, last + 1);
     }
 
-    /** The ports that the kernel hands out to those who do not care. */
+    /** The kernel's range of ephemeral ports. */
     static HostPorts ephemeral() {
         try {
             String[] ends = Files.readString(EPHEMERAL).strip().split("\\s+", -1);
@@ -43,16 +43,16 @@ final class HostPorts {
     }
 
     /**
-     * The first of {@code size} neighbouring ports that nobody has now. Rows follow each other, so that callers at the
-     * same time get different ones.
+     * The first of {@code size} consecutive free ports. Each search starts after the previous range, so that concurrent
+     * callers get different ones.
      *
-     * @throws EngineException if there is no such row
+     * @throws EngineException if there is no such range
      */
     synchronized int row(int size, InternetProtocol protocol) {
         int begin = next;
         int length = 0;
-        // Once around, and a row further for one that lies across the beginning.
-        for (int looked = 0; looked <= last - first + size; looked++) {
+        // Once around, and one range further for one that lies across the beginning.
+        for (int probed = 0; probed <= last - first + size; probed++) {
             if (begin + size - 1 > last) {
                 begin = first;
                 length = 0;

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What of the machine and of the task's volumes a container sees in its file system. */
+/** Plans a container's mounts of host paths and task volumes. */
 final class MountPlan {
 
     private MountPlan() {}
@@ -56,7 +56,8 @@ final class MountPlan {
     }
 
     /**
-     * Unlike a bind, a mount fails if the engine does not see its source, as when the worker runs in a container.
+     * Unlike a bind, a mount fails if the container engine does not see its source, as when the worker runs in a
+     * container.
      *
      * @param sources the mount points on the machine, by the name of the volume
      */
@@ -77,8 +78,8 @@ final class MountPlan {
     }
 
     /**
-     * Adds the EFS volumes as mounts, not as binds: the engine would create the missing source of a bind, on the local
-     * disk.
+     * Adds the EFS volumes as mounts, not as binds: the container engine would create the missing source of a bind, on
+     * the local disk.
      */
     static void addEfs(AcsTask task, AcsContainer container, Map<String, Path> sources, HostConfig host) {
         List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(host.getMounts(), List.of()));

@@ -7,13 +7,13 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.runtime.TaskNetworks;
 import org.jspecify.annotations.Nullable;
 
-/** Whose network, process and IPC namespaces a container lives in. */
+/** Plans a container's network, PID and IPC namespaces. */
 final class NamespacePlan {
     private static final String TASK = "task";
 
     private NamespacePlan() {}
 
-    /** Whether the containers of {@code task} share a namespace that somebody must hold open. */
+    /** Whether the containers of {@code task} share a namespace that a pause container must hold open. */
     static boolean isShared(AcsTask task) {
         return sharesProcesses(task) || sharesIpc(task) || TaskNetworks.isAwsvpc(task);
     }
@@ -41,7 +41,8 @@ final class NamespacePlan {
     }
 
     /**
-     * Applied last: what the container itself says of these modes is the task's word for them, not the engine's.
+     * Applied last: what the container itself says of these modes is the task's word for them, not the container
+     * engine's.
      *
      * @param pauseId the container that holds what the task shares; null if it shares nothing
      */

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds OOM kills in the kernel's log. On a busy machine the engine misses some, because the container's exit overtakes
- * the event of its cgroup.
+ * Finds OOM kills in the kernel's log. On a busy machine the container engine misses some, because the container's exit
+ * overtakes the event of its cgroup.
  */
 final class OomKills {
     private static final Logger log = LoggerFactory.getLogger(OomKills.class);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the limit of open files that Fargate containers get. An engine that may not raise its own hard limit, as in an
- * unprivileged container, fails each start that asks for more.
+ * Finds the limit of open files that Fargate containers get. A container engine that may not raise its own hard limit,
+ * as in an unprivileged container, fails each start that asks for more.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_Ulimit.html">Ulimit</a>
  */

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Containers that do nothing but hold the namespaces which the containers of a task share. They come before the first
- * and go after the last container of their task, and nobody is told of them.
+ * Manages the idle containers that hold the namespaces which a task's containers share. One starts before the task's
+ * first container and is removed after its last; the control plane does not see it.
  */
 final class PauseContainers {
     private static final Logger log = LoggerFactory.getLogger(PauseContainers.class);
@@ -86,7 +86,7 @@ final class PauseContainers {
         return hosts == null || hosts.isEmpty() ? null : Path.of(hosts);
     }
 
-    /** The engine's process ids mean nothing to a worker on another host or in a PID namespace. */
+    /** The container engine's process ids mean nothing to a worker on another host or in a PID namespace. */
     static long pid(String id, InspectContainerResponse pause) throws IOException {
         Long pid = pause.getState().getPidLong();
         Path cgroup = Path.of("/proc/" + pid + "/cgroup");
@@ -172,7 +172,7 @@ final class PauseContainers {
                 .withLabels(DockerLabels.of(settings, task, NAME));
     }
 
-    /** The shared memory belongs to whoever holds the namespace, so it gets what most is asked. */
+    /** Shared memory belongs to the namespace's holder, so it gets the largest size requested. */
     private static @Nullable Long sharedMemory(AcsTask task) {
         return task.containers().stream()
                 .map(container -> DockerConfigMerge.of(container).sharedMemoryBytes())
@@ -181,7 +181,7 @@ final class PauseContainers {
                 .orElse(null);
     }
 
-    /** Whether the engine can start a container with this limit. */
+    /** Whether the container engine can start a container with this limit. */
     boolean startsWith(Ulimit limit) {
         PauseImage.provide(client);
         String id = client.createContainerCmd(PauseImage.NAME)
@@ -211,7 +211,7 @@ final class PauseContainers {
         list(Map.of(DockerLabels.TASK_ARN, taskArn)).forEach(one -> remove(one));
     }
 
-    /** Ends those whose tasks have no other container: nobody would do it later. */
+    /** Removes those whose tasks have no other container, as no later cleanup would. */
     void removeLonely() {
         for (Container pause : list(Map.of())) {
             String task = String.valueOf(pause.getLabels().get(DockerLabels.TASK_ARN));

@@ -14,9 +14,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An image with one program of a few machine instructions that does nothing, made here so that no registry is needed
- * for it. As process 1 of a namespace it says once that it does not care for dead children, whereupon the kernel buries
- * them.
+ * Builds the image of pause containers locally, so that no registry is needed. Its only program is a few machine
+ * instructions that sleep. It ignores SIGCHLD, so the kernel reaps its children when it is process 1 of a namespace.
  */
 final class PauseImage {
     static final String PROGRAM = "/pause";
@@ -115,7 +114,7 @@ final class PauseImage {
     /**
      * The program as a file.
      *
-     * @param architecture in the engine's words
+     * @param architecture in the container engine's words
      */
     static byte[] program(String architecture) {
         return switch (architecture) {

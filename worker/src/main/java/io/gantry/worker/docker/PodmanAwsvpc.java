@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives a Podman container what Docker's inherit from the pause container: the host name and, where the engine set up
- * no network, {@code hosts} and {@code resolv.conf}.
+ * Gives a Podman container what Docker's inherit from the pause container: the host name and, where the container
+ * engine set up no network, {@code hosts} and {@code resolv.conf}.
  */
 final class PodmanAwsvpc {
     private PodmanAwsvpc() {}

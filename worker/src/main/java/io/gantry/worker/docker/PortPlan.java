@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which ports of a container show where on this machine.
+ * The planned mappings of a container's ports to this machine's.
  *
  * @param exposed every mapped port of the container
  * @param bindings to ports of the machine
@@ -57,9 +57,9 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
 
     /**
      * Plans the mappings of {@code container}, on all addresses of both families as Amazon's agent does. Whether the
-     * ports of a range are still free when the container begins only the engine can say.
+     * ports of a range are still free when the container begins only the container engine can say.
      *
-     * @throws EngineException if no row of free ports is long enough for a range
+     * @throws EngineException if there are not enough consecutive free ports for a range
      */
     static PortPlan of(AcsContainer container, HostPorts hostPorts) {
         List<ExposedPort> exposed = new ArrayList<>();
@@ -71,7 +71,7 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
             if (text == null) {
                 ExposedPort port = new ExposedPort(orZero(mapping.containerPort()), protocol);
                 exposed.add(port);
-                // Host port 0 leaves the choice to the engine, from the kernel's ephemeral range.
+                // Host port 0 leaves the choice to the container engine, from the kernel's ephemeral range.
                 int hostPort = orZero(mapping.hostPort());
                 if (hostPort == 0 && keepsDynamicPorts(container)) {
                     hostPort = hostPorts.row(1, protocol);

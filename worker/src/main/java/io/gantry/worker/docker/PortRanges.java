@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The engine knows single ports only; those that were mapped as a range are told as one. */
+/** Collapses the container engine's single port bindings into the ranges that were mapped. */
 final class PortRanges {
 
     private PortRanges() {}

@@ -7,7 +7,7 @@ import io.gantry.common.acs.AcsTask;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a container may use: processor, memory, graphics processors. */
+/** Plans a container's CPU, memory and GPU limits. */
 final class ResourcePlan {
     private static final long MIB = 1L << 20;
     private static final int LOWEST_SHARES = 2;

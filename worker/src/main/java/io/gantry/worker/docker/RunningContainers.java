@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The runs of containers whose ends are to be told. Whoever sees an end first tells it; an answer of the engine that is
- * older than the run it seems to be about is no end. No clock is compared.
+ * Tracks the runs of containers, and reports each exit once, from the thread that sees it first. A response of the
+ * container engine that describes an earlier run is ignored. Timestamps are never ordered.
  */
 final class RunningContainers {
     private static final Logger log = LoggerFactory.getLogger(RunningContainers.class);
@@ -75,13 +75,13 @@ final class RunningContainers {
         return run == null || !run.id().equals(id) ? null : run;
     }
 
-    /** For a container whose end may have been told, and must be told again. */
+    /** For a container whose exit may have been reported, and must be reported again. */
     Run orNew(ContainerKey key, String id) {
         Run run = of(key, id);
         return run == null ? new Run(key, id, 0, null) : run;
     }
 
-    /** Completes when the end of this container is told; never if it was told before. */
+    /** Completes when this container's exit is reported; never if that happened before. */
     CompletableFuture<Void> end(String id) {
         return ends.computeIfAbsent(id, any -> new CompletableFuture<>());
     }
@@ -117,7 +117,7 @@ final class RunningContainers {
         return explained;
     }
 
-    /** The engine says that it died; if it cannot be asked for more, the recorded exit is told. */
+    /** The engine says that it died; if it cannot be asked for more, the recorded exit is reported. */
     void died(Run run, Exit fallback) {
         try {
             inspect(run, fallback);
@@ -132,7 +132,7 @@ final class RunningContainers {
     /**
      * Asks the engine about a container.
      *
-     * @param otherwise what to tell if the engine does not have it
+     * @param otherwise the exit to report if the engine does not have it
      */
     void inspect(Run run, @Nullable Exit otherwise) {
         InspectContainerResponse seen;
@@ -150,17 +150,16 @@ final class RunningContainers {
             Long began = exit.startedAtMillis();
             // It ended before, and does not run yet.
             if (began == null || !began.equals(run.before())) {
-                // The kernel's log may be about an earlier run.
-                ended(
-                        run,
-                        OomKills.explain(
-                                exit,
-                                () -> outOfMemory.contains(run)
-                                        || (run.before() == null && OomKills.isLogged(run.id()))));
+                ended(run, OomKills.explain(exit, () -> wasOomKilled(run)));
             }
         } else if (seen.getState().getHealth() != null) {
             felt(run.key(), seen);
         }
+    }
+
+    private boolean wasOomKilled(Run run) {
+        // The kernel's log may be about an earlier run.
+        return outOfMemory.contains(run) || (run.before() == null && OomKills.isLogged(run.id()));
     }
 
     private void ended(Run run, Exit exit) {

@@ -5,7 +5,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.worker.runtime.NamedFailureException;
 
-/** Hides the engine's errors about secret log options, because they quote the options' values. */
+/** Hides the container engine's errors about secret log options, because they quote the options' values. */
 final class SecretLogOptions {
     /** Marks a container that has such options. */
     static final String LABEL = "io.gantry.secret-log-options";

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Has the engine label the files that the worker itself mounts into containers, for SELinux. */
+/** Has the container engine label the files that the worker itself mounts into containers, for SELinux. */
 final class SelinuxLabels {
     private SelinuxLabels() {}
 

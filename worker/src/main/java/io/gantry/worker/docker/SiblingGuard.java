@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A container beside the worker's, of the same image, that sees the same volumes and all processes of the machine.
- * Whatever stops, pauses or kills the worker's container spares it, and it needs neither the engine nor the network to
- * end what it guards.
+ * Runs the guard in a second container of the worker's image, with the same volumes and the machine's PID namespace. It
+ * survives when the worker's container is stopped, paused or killed, and needs neither the container engine nor the
+ * network to kill containers.
  */
 final class SiblingGuard implements Guard {
     private static final Logger log = LoggerFactory.getLogger(SiblingGuard.class);

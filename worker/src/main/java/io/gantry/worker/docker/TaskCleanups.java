@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 final class TaskCleanups {
     private static final Logger log = LoggerFactory.getLogger(TaskCleanups.class);
 
-    /** Leaves the engine free to start and stop containers. */
+    /** Leaves the container engine free to start and stop containers. */
     private static final int MAX_CONCURRENT = 2;
 
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);

@@ -38,15 +38,14 @@ record CredentialsProbes(Map<String, Path> namespaces) {
 
     boolean connects(Probe probe) {
         Path namespace = namespaces.get(probe.from());
+        if (namespace == null) {
+            return false;
+        }
         try {
             // A namespace belongs to a thread of the kernel.
-            return namespace != null
-                    && TcpProbes.connects(
-                            probe,
-                            CompletableFuture.supplyAsync(
-                                            () -> open(namespace),
-                                            Thread.ofPlatform().daemon()::start)
-                                    .join());
+            var socket = CompletableFuture.supplyAsync(
+                    () -> open(namespace), Thread.ofPlatform().daemon()::start);
+            return TcpProbes.connects(probe, socket.join());
         } catch (CompletionException taskHasStopped) {
             return false;
         }

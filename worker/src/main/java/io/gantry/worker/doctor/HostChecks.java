@@ -52,7 +52,7 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
         return findings;
     }
 
-    /** The checks that start programs, or make the engine call the nodes. */
+    /** The checks that start programs, or make the container engine call the nodes. */
     public List<Finding> costly() {
         var findings = new ArrayList<Finding>();
         boolean root = Syscalls.isRoot();
@@ -76,7 +76,7 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
         return findings;
     }
 
-    /** The registries that an engine must be told to trust; Docker trusts the loopback. */
+    /** The registries that a container engine must be told to trust; Docker trusts the loopback. */
     public List<String> registries() {
         return engine == EngineUse.NONE || (engine == EngineUse.OPTIONAL && !UsualEngine.isLikely())
                 ? List.of()

@@ -29,35 +29,31 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
     /** Needs root. */
     List<Finding> network(Severity severity) {
         String emulated = "awsvpc networks do not work";
+        var nftables = new Feature("nftables", "nf_tables", emulated, severity);
+        var vxlan = new Feature("VXLAN", "vxlan", emulated, severity);
         return Stream.of(
-                        inNamespace(
-                                new Feature("nftables", "nf_tables", emulated, severity), "nft", "add table ip probe"),
-                        inNamespace(
-                                new Feature("VXLAN", "vxlan", emulated, severity),
-                                "ip",
-                                "link add probe type vxlan id 1 dstport 4789"))
+                        inNamespace(nftables, "nft", "add table ip probe"),
+                        inNamespace(vxlan, "ip", "link add probe type vxlan id 1 dstport 4789"))
                 .flatMap(List::stream)
                 .toList();
     }
 
     /** Needs root. */
     List<Finding> devices() {
-        return Stream.of(
-                        device(Feature.optional("loop devices", "loop", "EBS volumes do not work"), "dev/loop-control"),
-                        device(
-                                Feature.optional("FUSE", "fuse", "the PosixUser of EFS access points does not work"),
-                                "dev/fuse"))
+        Feature loop = Feature.optional("loop devices", "loop", "EBS volumes do not work");
+        Feature fuse = Feature.optional("FUSE", "fuse", "the PosixUser of EFS access points does not work");
+        return Stream.of(device(loop, "dev/loop-control"), device(fuse, "dev/fuse"))
                 .flatMap(List::stream)
                 .toList();
     }
 
     /** Asks the worker's own detection, which also fails for the programs that {@link ToolChecks} names. */
-    List<Finding> encryption(Supplier<@Nullable String> wireGuardObstacle, BooleanSupplier dmCrypt) {
+    List<Finding> encryption(Supplier<@Nullable String> wireGuardUnsupportedReason, BooleanSupplier dmCrypt) {
         var findings = new ArrayList<Finding>();
-        String obstacle = programs.apply("wg") == null ? null : wireGuardObstacle.get();
-        if (obstacle != null) {
+        String unsupportedReason = programs.apply("wg") == null ? null : wireGuardUnsupportedReason.get();
+        if (unsupportedReason != null) {
             findings.addAll(Feature.optional("WireGuard", "wireguard", "traffic between workers is not encrypted")
-                    .missing(obstacle));
+                    .missing(unsupportedReason));
         }
         if (programs.apply("cryptsetup") != null && programs.apply("mkfs.xfs") != null && !dmCrypt.getAsBoolean()) {
             findings.addAll(Feature.optional("dm-crypt", "dm-crypt", "EBS volumes are not encrypted")
@@ -115,13 +111,14 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
                 .filter(name -> !unified.contains(name))
                 .filter(name -> !Files.exists(tree.resolve(name).resolve("cgroup.procs")))
                 .toList();
-        return missing.isEmpty()
-                ? List.of()
-                : List.of(
-                        CGROUPS.warning(
-                                "/sys/fs/cgroup lacks the controllers %s, so those limits of tasks are not enforced"
-                                        .formatted(String.join(", ", missing)),
-                                "mount cgroups at /sys/fs/cgroup; on the kernel's command line, remove cgroup_disable or add cgroup_enable=memory"));
+        if (missing.isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                CGROUPS.warning(
+                        "/sys/fs/cgroup lacks the controllers %s, so those limits of tasks are not enforced"
+                                .formatted(String.join(", ", missing)),
+                        "mount cgroups at /sys/fs/cgroup; on the kernel's command line, remove cgroup_disable or add cgroup_enable=memory"));
     }
 
     private static List<String> controllers(Path file) {

@@ -101,13 +101,13 @@ public final class EfsMounts {
                         .allMatch(each -> runsAs(each, user))) {
             return null;
         }
-        String obstacle = PosixUserMounts.obstacle();
-        if (obstacle == null) {
+        String unsupportedReason = PosixUserMounts.obstacle();
+        if (unsupportedReason == null) {
             return user;
         }
         log.atWarn()
                 .addKeyValue("task", task.arn())
-                .addKeyValue("cause", obstacle)
+                .addKeyValue("cause", unsupportedReason)
                 .log("the PosixUser of an EFS access point is not enforced; containers only get its groups");
         return null;
     }

@@ -4,7 +4,7 @@ import io.gantry.worker.core.ContainerKey;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** The id under which a container asks about itself; nobody else can guess it. */
+/** Derives the unguessable id with which a container requests its own metadata. */
 final class ContainerIds {
     private final String secret;
 

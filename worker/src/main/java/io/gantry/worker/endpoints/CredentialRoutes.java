@@ -4,7 +4,7 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.worker.endpoints.http.Reply;
 
-/** Hands out the credentials of task roles to whoever knows their id. */
+/** Serves the credentials of a task role to a caller that presents their id. */
 final class CredentialRoutes {
     private final CredentialStore credentials;
     private final LocalTasks tasks;

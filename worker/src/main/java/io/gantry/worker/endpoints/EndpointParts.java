@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the endpoints need of the rest of the worker.
+ * The endpoints' dependencies on the rest of the worker.
  *
  * @param zone the availability zone that tasks are told
  * @param secret makes the containers' ids unguessable

@@ -54,7 +54,7 @@ public final class EndpointServer implements AutoCloseable {
     private @Nullable SharedAddress shared;
     private volatile int port;
 
-    /** Prepares servers; nobody is served yet. */
+    /** Prepares servers; none listens yet. */
     public EndpointServer(EndpointSettings settings, EndpointParts parts) {
         this.settings = settings;
         this.parts = parts;
@@ -186,8 +186,8 @@ public final class EndpointServer implements AutoCloseable {
     public Map<String, String> environment(ContainerKey key, AcsTask task, String workerAddress) {
         pending.expectSoon();
         SharedAddress address = shared;
-        boolean usual = workerAddress.equals(LINK_LOCAL) || (address != null && address.available());
-        String base = "http://" + (usual ? LINK_LOCAL : workerAddress + ':' + port);
+        boolean linkLocal = workerAddress.equals(LINK_LOCAL) || (address != null && address.available());
+        String base = "http://" + (linkLocal ? LINK_LOCAL : workerAddress + ':' + port);
         String id = ids.of(key);
         Map<String, String> environment = new TreeMap<>();
         environment.put("ECS_CONTAINER_METADATA_URI", base + "/v3/" + id);
@@ -196,9 +196,9 @@ public final class EndpointServer implements AutoCloseable {
         AcsTask.RoleCredentials role = task.roleCredentials();
         if (role != null) {
             String path = "/v2/credentials/" + role.credentialsId();
-            // SDKs complete the relative form with the usual address, and accept the full one for
-            // the loopback only.
-            if (usual) {
+            // SDKs complete the relative form with the link-local address, and accept the full one for the loopback
+            // only.
+            if (linkLocal) {
                 environment.put("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", path);
             } else {
                 environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", base + path);

@@ -3,7 +3,7 @@ package io.gantry.worker.endpoints;
 import java.nio.file.Path;
 
 /**
- * Where containers and operators are served.
+ * The ports and addresses at which containers and operators are served.
  *
  * @param port for containers, on the addresses at which they reach the machine; 0 for none at all
  * @param introspectionPort for operators, on the loopback; 0 for none

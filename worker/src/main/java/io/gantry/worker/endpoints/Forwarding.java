@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other workers of this machine on behalf of a container that is one of theirs. All are asked at once; whoever
- * does not know the id does nothing.
+ * Forwards a request with an unknown id to the other workers of this machine, all at once. A worker that does not know
+ * the id takes no action.
  */
 final class Forwarding implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMillis(4500);
@@ -37,22 +37,22 @@ final class Forwarding implements AutoCloseable {
         this.registrations = registrations;
     }
 
-    /** What one worker said, or that it did not know. */
+    /** One worker's reply; null if it does not know the id. */
     private record Heard(@Nullable Reply reply) {}
 
     /** The answer of the worker that knows the id; null if none does. Blocks. */
     @Nullable Reply ask(Request request) {
         List<Registrations.Peer> peers = registrations.others();
-        BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
+        BlockingQueue<Heard> replies = new LinkedBlockingQueue<>();
         for (Registrations.Peer peer : peers) {
             var _ = http.get()
                     .sendAsync(forwarded(request, peer), BodyHandlers.ofString())
-                    .whenComplete((answer, failure) -> heard.add(new Heard(failure == null ? reply(answer) : null)));
+                    .whenComplete((answer, failure) -> replies.add(new Heard(failure == null ? reply(answer) : null)));
         }
         long end = System.nanoTime() + LIMIT.toNanos();
         try {
             for (int left = peers.size(); left > 0; left--) {
-                Heard next = heard.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                Heard next = replies.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (next == null) {
                     return null;
                 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What operators on the machine may ask of the worker. */
+/** Serves the agent introspection API to operators on the machine. */
 final class Introspection {
     private static final String VERSION = "Gantry worker - v0.3.0";
 
@@ -78,7 +78,7 @@ final class Introspection {
             return one(task -> task.arn().equals(arn));
         }
         if (id != null) {
-            // Short ids are as good as long ones, as with the engine.
+            // Short ids are as good as long ones, as with the container engine.
             return one(task -> task.containers().stream().anyMatch(one -> isCalled(one, id)));
         }
         ObjectNode node = AcsJson.mapper().createObjectNode();

@@ -139,7 +139,7 @@ final class LinuxMachine implements Machine {
         return Stream.of(text() + "/32", text() + ' ').anyMatch(part -> rule.contains("-d " + part));
     }
 
-    /** Before the engine's own rules, which would send it to a task that publishes port 80. */
+    /** Before the container engine's own rules, which would send it to a task that publishes port 80. */
     private Outcome redirect(String action, String chain, String target) throws IOException, InterruptedException {
         return filter(
                 action,

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks of this worker as they are at the moment, and who among them asks. */
+/** Looks up this worker's current tasks, and the container that a request comes from. */
 final class LocalTasks {
     private final Supplier<AgentState> state;
     private final ContainerIds ids;

@@ -2,7 +2,7 @@ package io.gantry.worker.endpoints;
 
 import org.jspecify.annotations.Nullable;
 
-/** The machine, as far as it has to be changed for the address that containers know. */
+/** Configures the machine so that traffic to the link-local address reaches the worker. */
 interface Machine {
 
     /**

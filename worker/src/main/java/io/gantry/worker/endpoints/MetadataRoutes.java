@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Task metadata of versions 3 and 4. */
+/** Serves task metadata, versions 3 and 4. */
 final class MetadataRoutes {
     private final LocalTasks tasks;
     private final ContainerDocument containers;
@@ -44,15 +44,15 @@ final class MetadataRoutes {
     /** Answers a request whose first segment is the version and whose second names a container. */
     Reply answer(Request request) {
         boolean four = request.segment(0).equals("v4");
-        Question question = question(request);
-        if (question == null) {
+        Question resource = question(request);
+        if (resource == null) {
             return Reply.notFound();
         }
         Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
-            return unknown(four, question, request.segment(1)).fromStranger();
+            return unknown(four, resource, request.segment(1)).fromStranger();
         }
-        return switch (question) {
+        return switch (resource) {
             case CONTAINER -> Reply.json(200, container(caller, four));
             case TASK -> Reply.json(200, task(caller.task(), four, TaskDocument.Tags.NONE));
             case TASK_WITH_TAGS ->
@@ -64,7 +64,7 @@ final class MetadataRoutes {
         };
     }
 
-    /** What is asked for, and how errors call it. */
+    /** The requested resource, and its handler's name in errors. */
     private enum Question {
         CONTAINER("container metadata"),
         TASK("task metadata"),
@@ -101,20 +101,20 @@ final class MetadataRoutes {
         };
     }
 
-    private static Reply unknown(boolean four, Question question, String id) {
-        boolean ofTask = switch (question) {
+    private static Reply unknown(boolean four, Question resource, String id) {
+        boolean ofTask = switch (resource) {
             case CONTAINER, ASSOCIATIONS -> false;
             case TASK, TASK_WITH_TAGS, STATS, TASK_STATS, ASSOCIATION -> true;
         };
-        String container = question == Question.ASSOCIATIONS ? "container id" : "container ID";
+        String container = resource == Question.ASSOCIATIONS ? "container id" : "container ID";
         String text = "%s %s handler: unable to get %s from request: unable to get %s from v3 endpoint ID: %s"
                 .formatted(
                         four ? "V4" : "V3",
-                        question.handler,
+                        resource.handler,
                         ofTask ? "task arn" : container,
                         ofTask ? "task Arn" : "docker ID",
                         id);
-        boolean association = question == Question.ASSOCIATIONS || question == Question.ASSOCIATION;
+        boolean association = resource == Question.ASSOCIATIONS || resource == Question.ASSOCIATION;
         return Reply.message(association ? 400 : four ? 404 : 500, text);
     }
 
@@ -145,7 +145,7 @@ final class MetadataRoutes {
         return found;
     }
 
-    /** By the engine's ids; an empty object for a container of which nothing is known. */
+    /** By the container engine's ids; an empty object for a container of which nothing is known. */
     private ObjectNode taskStats(LocalTask task, boolean four) {
         Map<String, ObjectNode> found = new ConcurrentHashMap<>();
         List<Thread> readers = new ArrayList<>();

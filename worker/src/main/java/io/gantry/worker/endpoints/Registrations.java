@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * The workers of this machine, in a directory with a file for each that nobody but their user may read. A file whose
- * process is gone is ignored, and removed.
+ * Lists the workers of this machine in a directory, one file each, readable only by their user. The file of a process
+ * that has exited is ignored and removed.
  */
 final class Registrations implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Registrations.class);

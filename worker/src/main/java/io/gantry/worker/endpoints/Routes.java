@@ -4,7 +4,7 @@ import io.gantry.worker.endpoints.http.HttpFront;
 import io.gantry.worker.endpoints.http.Reply;
 import io.gantry.worker.endpoints.http.Request;
 
-/** Which part of the worker answers which path. Answers may block, for seconds at worst. */
+/** Routes each request path to its handler. Handlers may block for seconds. */
 final class Routes {
     private static final int PROTECTION_SEGMENTS = 5;
 

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one address that containers know, shared by the workers of a machine: one holds it and asks the others about ids
- * that it does not know. When it goes, another takes its place.
+ * Shares the link-local address among the workers of a machine: one binds it and forwards unknown ids to the others.
+ * When that worker exits, another takes over.
  */
 final class SharedAddress implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedAddress.class);
@@ -25,7 +25,7 @@ final class SharedAddress implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final int READ_TIMEOUT_MILLIS = 3_000;
 
-    /** More than any worker says of itself. */
+    /** Longer than any worker's identity. */
     private static final int MOST_BYTES = 1_000;
 
     private static final int MOST_MISSES = 5;

@@ -15,12 +15,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * The engine's statistics of containers, completed by an earlier reading: shares of processor time and rates can only
- * be told from two.
- */
+/** Adds an earlier reading to the container engine's statistics, as CPU shares and rates need two. */
 final class Statistics {
-    /** Two readings that are nearer say little. */
+    /** Closer readings give imprecise rates. */
     private static final Duration LEAST_DISTANCE = Duration.ofMillis(900);
 
     /** An earlier reading that is older than this is not used. */
@@ -49,8 +46,8 @@ final class Statistics {
     }
 
     /**
-     * What a container uses, compared with a while ago; null if it does not run. Blocks for a second if nobody has
-     * asked for a while.
+     * What a container uses, compared with a while ago; null if it does not run. Blocks for a second if there is no
+     * recent reading.
      */
     @Nullable ObjectNode of(ContainerKey key) {
         forgetOld();

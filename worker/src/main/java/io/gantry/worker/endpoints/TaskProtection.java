@@ -18,7 +18,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets a task ask for its protection from scale-in, and change it, with the keys of its role. */
+/** Lets a task get and update its scale-in protection, with the credentials of its role. */
 final class TaskProtection {
     static final String PATH = "task-protection/v1/state";
     private static final Duration LIMIT = Duration.ofSeconds(4);
@@ -43,8 +43,8 @@ final class TaskProtection {
     /** Answers GET and PUT. Blocks. */
     Reply answer(Request request) {
         boolean update = request.method().equals("PUT");
-        ObjectNode wish = update ? wish(request.body()) : null;
-        if (update && wish == null) {
+        ObjectNode change = update ? wish(request.body()) : null;
+        if (update && change == null) {
             return error(
                     400, null, "InvalidParameterException", "UpdateTaskProtection: failed to decode request", null);
         }
@@ -54,7 +54,7 @@ final class TaskProtection {
                     .fromStranger();
         }
         String arn = caller.task().arn();
-        if (wish != null && wish.path(ENABLED).isMissingNode()) {
+        if (change != null && change.path(ENABLED).isMissingNode()) {
             return error(
                     400,
                     arn,
@@ -75,12 +75,12 @@ final class TaskProtection {
                 arn,
                 calls.call(
                         update ? "UpdateTaskProtection" : "GetTaskProtection",
-                        question(arn, wish),
+                        question(arn, change),
                         new KeySigner(() -> key, region),
                         LIMIT));
     }
 
-    /** What a task wants; null unless it is of the right form. Null members count as absent. */
+    /** Parses the body of an update; null if it is invalid. Null members count as absent. */
     private static @Nullable ObjectNode wish(String body) {
         JsonNode node;
         try {
@@ -88,22 +88,22 @@ final class TaskProtection {
         } catch (JacksonException notJson) {
             return null;
         }
-        if (!(node instanceof ObjectNode wish)) {
+        if (!(node instanceof ObjectNode change)) {
             return null;
         }
-        if (!MEMBERS.containsAll(wish.propertyNames())) {
+        if (!MEMBERS.containsAll(change.propertyNames())) {
             return null;
         }
         MEMBERS.forEach(member -> {
-            if (wish.path(member).isNull()) {
-                wish.remove(member);
+            if (change.path(member).isNull()) {
+                change.remove(member);
             }
         });
-        JsonNode enabled = wish.path(ENABLED);
-        JsonNode minutes = wish.path(MINUTES);
+        JsonNode enabled = change.path(ENABLED);
+        JsonNode minutes = change.path(MINUTES);
         boolean good = (enabled.isMissingNode() || enabled.isBoolean())
                 && (minutes.isMissingNode() || (minutes.isIntegralNumber() && minutes.canConvertToInt()));
-        return good ? wish : null;
+        return good ? change : null;
     }
 
     private @Nullable AccessKey key(LocalTask task) {
@@ -114,16 +114,16 @@ final class TaskProtection {
                 : new AccessKey(found.accessKeyId(), found.secretAccessKey(), found.sessionToken());
     }
 
-    private ObjectNode question(String arn, @Nullable ObjectNode wish) {
-        ObjectNode question = AcsJson.mapper().createObjectNode().put("cluster", cluster);
-        if (wish != null) {
-            question.put("protectionEnabled", wish.path(ENABLED).asBoolean());
-            if (wish.has(MINUTES)) {
-                question.put("expiresInMinutes", wish.path(MINUTES).asInt());
+    private ObjectNode question(String arn, @Nullable ObjectNode change) {
+        ObjectNode input = AcsJson.mapper().createObjectNode().put("cluster", cluster);
+        if (change != null) {
+            input.put("protectionEnabled", change.path(ENABLED).asBoolean());
+            if (change.has(MINUTES)) {
+                input.put("expiresInMinutes", change.path(MINUTES).asInt());
             }
         }
-        question.putArray("tasks").add(arn);
-        return question;
+        input.putArray("tasks").add(arn);
+        return input;
     }
 
     private static Reply judged(String arn, Answer answer) {

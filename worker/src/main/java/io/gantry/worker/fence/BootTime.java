@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** How long the machine has been up. */
+/** Reads the machine's uptime and boot id. */
 public interface BootTime {
 
     /** Hundredths of a second since the machine began to run; goes on while it is suspended. */

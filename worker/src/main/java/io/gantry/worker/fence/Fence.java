@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * The lease of this worker, and what ends when it is over. The lease counts from the moment at which the last heartbeat
- * was sent that has been answered; how long it lasts depends on the task. One thread at a time.
+ * Tracks this worker's lease, and the containers to kill when it expires. The lease counts from the sending of the last
+ * acknowledged heartbeat; its length depends on the task. Not thread-safe.
  */
 public interface Fence {
 
@@ -34,7 +34,7 @@ public interface Fence {
     /** The container has ended. */
     void uncover(String name);
 
-    /** Forgets containers that nobody knows any more. */
+    /** Forgets all containers but these. */
     void retain(Set<String> known);
 
     /** Starts the guard anew if it is needed and has ended. */

@@ -38,7 +38,7 @@ public final class FileFence implements Fence {
     /**
      * Keeps its files in {@code directory}, where a worker before may have left some.
      *
-     * @param guard that looks into the same directory
+     * @param guard that watches the same directory
      */
     public FileFence(Path directory, BootTime time, Guard guard) {
         this.directory = directory;

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process that ends containers whose lease is over. It has a session of its own, so that what stops or ends the
- * worker spares it, and goes when there is nothing left to guard.
+ * The process that kills containers whose lease has expired. It has its own session, so it survives when the worker is
+ * stopped or killed, and exits when no container is left to guard.
  */
 public interface Guard {
 
     /**
-     * Sees to it that it runs.
+     * Starts it unless it is running.
      *
      * @throws IOException if it cannot be started
      */
@@ -55,7 +55,7 @@ public interface Guard {
 
         @Override
         public void ensure() throws IOException {
-            // The file goes before the guard looks for the last time whether it is still needed.
+            // The file goes before the guard checks for the last time whether it is still needed.
             Path owner = directory.resolve("guard");
             if (Files.exists(owner) && runs(owner)) {
                 return;

@@ -1,8 +1,7 @@
 /**
- * What makes sure that tasks end which may be replaced elsewhere. {@link io.gantry.worker.fence.Fence} keeps the lease
- * of this worker and has a guard, a process of its own that ends containers whose lease is over even while the worker
- * is paused, killed or busy. Time is the machine's time since it began to run, which counts pauses and which nobody can
- * set.
+ * Fences tasks that may be replaced elsewhere. {@link io.gantry.worker.fence.Fence} keeps this worker's lease and
+ * starts a guard, a separate process that kills containers whose lease has expired even while the worker is paused,
+ * killed or busy. Time is the machine's uptime, which includes suspension and cannot be set.
  */
 @NullMarked
 package io.gantry.worker.fence;

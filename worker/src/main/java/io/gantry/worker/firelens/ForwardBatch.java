@@ -51,7 +51,7 @@ final class ForwardBatch {
         positions = new HashMap<>(from);
     }
 
-    /** Adds one of the engine's records: a line, or a part of one. */
+    /** Adds one of the container engine's records: a line, or a part of one. */
     void accept(Chunk chunk) {
         latest.put(chunk.output(), chunk);
         StringBuilder line = partialLines

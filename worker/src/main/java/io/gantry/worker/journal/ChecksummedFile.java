@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A text file that is either the old one or the new one, and says so itself. */
+/** Replaces a text file atomically, with a checksum that detects corruption. */
 final class ChecksummedFile {
     private static final int CHECKSUM_DIGITS = 8;
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A worker's memory on disk; of one worker at a time. */
+/** Stores the journal in a directory, which one worker at a time locks. */
 final class FileJournal implements Journal {
     private static final Logger log = LoggerFactory.getLogger(FileJournal.class);
 
@@ -139,12 +139,12 @@ final class FileJournal implements Journal {
 
     @Override
     public void save(AgentState state) {
-        List<Entry> news = news(state);
-        if (news.isEmpty()) {
+        List<Entry> changes = news(state);
+        if (changes.isEmpty()) {
             return;
         }
         try {
-            tasks.append(news.stream().map(JSON::writeValueAsBytes).toList());
+            tasks.append(changes.stream().map(JSON::writeValueAsBytes).toList());
         } catch (IOException failure) {
             throw cannotWrite(failure);
         }
@@ -153,13 +153,13 @@ final class FileJournal implements Journal {
     }
 
     private List<Entry> news(AgentState state) {
-        List<Entry> news = new ArrayList<>();
+        List<Entry> changes = new ArrayList<>();
         state.tasks().forEachChange(saved, (arn, task) -> {
             if (!Objects.equals(task, saved.get(arn))) {
-                news.add(new Entry(arn, task));
+                changes.add(new Entry(arn, task));
             }
         });
-        return news;
+        return changes;
     }
 
     private JournalException cannotWrite(IOException failure) {

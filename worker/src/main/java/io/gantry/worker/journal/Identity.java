@@ -3,7 +3,7 @@ package io.gantry.worker.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this worker is.
+ * The persistent identity of a worker.
  *
  * @param agentId drawn once per data directory; marks the containers that are ours
  * @param cluster the configured name or ARN

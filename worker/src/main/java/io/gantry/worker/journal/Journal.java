@@ -4,7 +4,7 @@ import io.gantry.worker.core.AgentState;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
-/** What a worker remembers over its restarts. One thread at a time. */
+/** Persists a worker's identity and tasks across restarts. Not thread-safe. */
 public interface Journal extends AutoCloseable {
 
     /**

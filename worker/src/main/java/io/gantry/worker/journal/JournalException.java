@@ -1,6 +1,6 @@
 package io.gantry.worker.journal;
 
-/** The worker cannot go on with this data directory. The message says what to do about it. */
+/** The worker cannot use its data directory. The message names the remedy. */
 public final class JournalException extends RuntimeException {
 
     public JournalException(String message, Throwable cause) {

@@ -17,10 +17,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A file of lines that only grows, each with its checksum before it. What was appended is on the disk when the call
- * returns, whatever number of lines it was.
- */
+/** An append-only file of lines, each preceded by its checksum. Appended lines are fsynced before the call returns. */
 final class RecordLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RecordLog.class);
     private static final int CHECKSUM_DIGITS = 8;
@@ -49,7 +46,7 @@ final class RecordLog implements AutoCloseable {
 
     /**
      * Opens {@code file} or begins it. A line that was being written when the power went is cut off; lines that were
-     * damaged since are left out, and the whole file is kept aside for those who want to look.
+     * damaged since are left out, and the whole file is kept aside for inspection.
      */
     static Opened open(Path file) throws IOException {
         byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];

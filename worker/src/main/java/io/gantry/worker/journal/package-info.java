@@ -1,7 +1,7 @@
 /**
- * What a worker must still know after a restart: who it is, and how far each task has come. Every task is a file of its
- * own, replaced as a whole and carrying a checksum, so that a crash costs at most the newest step of one task. The
- * entry type is {@link io.gantry.worker.journal.Journal}.
+ * Persists a worker's identity and the progress of its tasks across restarts. Each change of a task is appended to a
+ * log as a checksummed line, and the log is compacted when it has grown. The entry type is
+ * {@link io.gantry.worker.journal.Journal}.
  */
 @NullMarked
 package io.gantry.worker.journal;

@@ -167,13 +167,8 @@ final class ContainerLog {
                 return;
             }
             try (BatchBudget.Share share = context.budget().share()) {
-                new LogShipper(
-                                stream(id),
-                                from -> context.streams().output(id, from),
-                                checkpoint,
-                                share,
-                                context.onDropped())
-                        .run();
+                BatchReader.Source source = from -> context.streams().output(id, from);
+                new LogShipper(stream(id), source, checkpoint, share, context.onDropped()).run();
             } catch (IOException | RuntimeException failure) {
                 log.atError()
                         .setCause(failure)

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Signed requests to services that speak AWS' protocols, sent again while trouble may pass. */
+/** Sends signed requests to services that speak AWS's protocols, and retries temporary failures. */
 final class AwsClient {
     static final int BODY_LIMIT_BYTES = 5 << 20;
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);

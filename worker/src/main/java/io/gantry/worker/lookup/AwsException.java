@@ -2,7 +2,7 @@ package io.gantry.worker.lookup;
 
 import java.io.IOException;
 
-/** A service has refused. The message is the code of the error and what the service says of it. */
+/** An error response of a service. The message has the error code and the service's message. */
 final class AwsException extends IOException {
     private final int status;
     private final String code;

@@ -36,7 +36,7 @@ final class ExecutionRole {
         }
     }
 
-    /** What was pushed last counts; null if the task has no such role or nobody sends its keys. */
+    /** What was pushed last counts; null if the task has no such role or its keys do not arrive. */
     @Nullable Key of(AcsTask task) throws InterruptedException {
         RoleCredentials given = task.executionRoleCredentials();
         if (given == null) {

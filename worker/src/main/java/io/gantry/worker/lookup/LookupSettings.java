@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to look things up. Without an endpoint, secrets come from the worker's own control plane and the rest from AWS'
- * public endpoint of the region in question.
+ * The endpoints and directories for lookups. Without an endpoint, secrets come from the worker's own control plane and
+ * the rest from AWS's public endpoint of the region.
  *
  * @param region of whatever does not name its own
  * @param environmentFiles directories whose files containers may take their variables from

@@ -19,7 +19,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Logins to registries: from a secret, or from Amazon's own registry. */
+/** Fetches registry logins from a secret or from Amazon ECR. */
 final class RegistryLogins {
     private static final Logger log = LoggerFactory.getLogger(RegistryLogins.class);
     private static final String ECR_TARGET = "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken";
@@ -109,7 +109,7 @@ final class RegistryLogins {
         return value;
     }
 
-    /** Null leaves the image to the engine's logins and to the cache. */
+    /** Null leaves the image to the container engine's logins and to the cache. */
     private @Nullable RegistryLogin fromEcrOrNull(EcrAuthData wanted, ExecutionRole.@Nullable Key issued)
             throws InterruptedException {
         try {

@@ -1,7 +1,7 @@
 /**
- * What containers need from elsewhere before they can be made: secrets, files of variables and logins to registries.
- * They are fetched from services that speak AWS' protocols, with the credentials of the task's execution role, or from
- * directories that the operator has opened. The entry type is {@link io.gantry.worker.lookup.Lookups}.
+ * Fetches what containers need before they are created: secrets, environment files and registry logins. They come from
+ * services that speak AWS's protocols, with the credentials of the task's execution role, or from directories that the
+ * operator allows. The entry type is {@link io.gantry.worker.lookup.Lookups}.
  */
 @NullMarked
 package io.gantry.worker.lookup;

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * it does not conflict with a server on all addresses of the machine.
  */
 public final class BalancerFronts {
-    /** The standby node listens before it has the address. */
+    /** The standby balancer node listens before it has the address. */
     static final String NONLOCAL_BIND = "ipv4/ip_nonlocal_bind";
 
     /** Above Linux's default range of ephemeral ports. */
@@ -28,7 +28,7 @@ public final class BalancerFronts {
 
     private BalancerFronts() {}
 
-    /** The local port of each listener port. All nodes of a balancer compute the same. */
+    /** The local port of each listener port. All balancer nodes compute the same. */
     public static Map<Integer, Integer> localPorts(BalancerConfig config) {
         var ports = new TreeMap<Integer, Integer>();
         for (int port : config.listeners().stream()
@@ -58,14 +58,13 @@ public final class BalancerFronts {
         spare.values().removeAll(localPorts.values());
         for (int listener : localPorts.keySet()) {
             if (!spare.containsKey(listener)) {
-                spare.put(
-                        listener,
-                        IntStream.range(0, LOCAL_PORTS)
-                                .map(slot -> FIRST_LOCAL_PORT + Math.floorMod((long) start + slot, LOCAL_PORTS))
-                                .filter(port -> !localPorts.containsValue(port) && !spare.containsValue(port))
-                                .filter(isFree)
-                                .findFirst()
-                                .orElseThrow(() -> new IllegalStateException("no free port from " + FIRST_LOCAL_PORT)));
+                int free = IntStream.range(0, LOCAL_PORTS)
+                        .map(slot -> FIRST_LOCAL_PORT + Math.floorMod((long) start + slot, LOCAL_PORTS))
+                        .filter(port -> !localPorts.containsValue(port) && !spare.containsValue(port))
+                        .filter(isFree)
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalStateException("no free port from " + FIRST_LOCAL_PORT));
+                spare.put(listener, free);
             }
         }
         return spare;

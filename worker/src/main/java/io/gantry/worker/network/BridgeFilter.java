@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the nftables table that separates the bridges of a worker's other accounts from each other, from the engine's
- * default bridge and from VPCs. Published ports stay open, as they are to the LAN.
+ * Keeps the nftables table that separates the bridges of a worker's other accounts from each other, from the container
+ * engine's default bridge and from VPCs. Published ports stay open, as they are to the LAN.
  */
 public final class BridgeFilter {
     private final Shell host;

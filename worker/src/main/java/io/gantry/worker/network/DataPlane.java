@@ -346,7 +346,7 @@ public final class DataPlane {
         return NetworkNames.NAMESPACES.resolve(name);
     }
 
-    /** Forwards the listener ports of exactly these nodes. */
+    /** Forwards the listener ports of exactly these balancer nodes. */
     void forwardListeners(List<BalancerNode> nodes) throws IOException {
         wired.keySet().retainAll(nodes.stream().map(BalancerNode::id).toList());
         filter.forwardListeners(nodes);

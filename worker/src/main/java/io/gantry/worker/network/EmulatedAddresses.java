@@ -28,7 +28,7 @@ final class EmulatedAddresses {
                 : RANGE.host(Math.floorMod(NetworkNames.hash(eni.task()), RANGE_SIZE));
     }
 
-    /** A node that calls its targets from the host. */
+    /** A balancer node that calls its targets from the host. */
     static WiredNode wire(BalancerNode node, VpcNetwork vpc) {
         var published = new HashMap<String, String>();
         vpc.interfaces().forEach(eni -> published.put(eni.privateIp(), of(eni)));

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a worker exchanges traffic with one peer. Each end announces its stage through WireGuard and stays within one
- * stage of the other, so that no end sends what the other rejects.
+ * The stage of encryption between a worker and one peer. Each end announces its stage through WireGuard and stays
+ * within one stage of the other, so that no end sends what the other rejects.
  */
 enum EncryptionStage {
     /** Sends and accepts plain packets only. */

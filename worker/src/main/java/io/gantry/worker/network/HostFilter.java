@@ -47,7 +47,7 @@ final class HostFilter {
         }
     }
 
-    /** Forwards the listener ports of exactly these nodes. */
+    /** Forwards the listener ports of exactly these balancer nodes. */
     void forwardListeners(List<BalancerNode> nodes) throws IOException {
         applyTable(names.balancerTable(), BalancerFronts.nftables(names, nodes));
         balancerAddresses = nodes.stream().map(BalancerNode::address).toList();
@@ -82,12 +82,14 @@ final class HostFilter {
     static boolean lacksRules(Shell host, String table, String script) throws IOException {
         long expected =
                 script.lines().filter(line -> line.startsWith("add rule ")).count();
-        return expected > 0
-                && expected
-                        != host.outputOrNothing("nft", "--handle", "list", "table", "ip", table)
-                                .lines()
-                                .filter(line -> line.startsWith("\t\t") && line.contains("# handle"))
-                                .count();
+        return expected > 0 && expected != countRules(host, table);
+    }
+
+    private static long countRules(Shell host, String table) throws IOException {
+        return host.outputOrNothing("nft", "--handle", "list", "table", "ip", table)
+                .lines()
+                .filter(line -> line.startsWith("\t\t") && line.contains("# handle"))
+                .count();
     }
 
     private boolean lacksChain() throws IOException {

@@ -28,7 +28,7 @@ public final class ListenerWiring {
      * Connects balancer nodes to their VPCs and forwards their ports, after the last {@link VpcNetworks#update} has
      * been applied.
      *
-     * @param errors gets, by id, why a node is left out
+     * @param errors gets, by id, why a balancer node is left out
      */
     public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors) throws InterruptedException {
         if (plane == null && nodes.isEmpty()) {
@@ -39,7 +39,7 @@ public final class ListenerWiring {
             for (BalancerNode node : nodes) {
                 Attachment found = networks.find(node.id());
                 if (found == null) {
-                    // A later update has removed the node.
+                    // A later update has removed the balancer node.
                     continue;
                 }
                 try {

@@ -26,7 +26,7 @@ record NetworkNames(int port) {
         return namespacePrefix() + "wg";
     }
 
-    /** For balancer nodes and the process engine, which have no pause container. */
+    /** For balancer nodes and the process runtime, which have no pause container. */
     String taskNamespace(VpcNetwork.Interface eni) {
         return taskNamespace(eni.id());
     }

@@ -99,20 +99,21 @@ final class RouterRules {
                 view.vpc().peerings().stream()
                         .filter(each -> each.vpcId().equals(peer.id()))
                         .flatMap(each -> each.routes().stream())
-                        .filter(route -> range.overlaps(IpRange.ipv4(route.destinationCidr())))
-                        .forEach(route -> {
-                            IpRange to = IpRange.ipv4(route.destinationCidr());
-                            add(
-                                    "rule",
-                                    "to_peer ip saddr %s ip daddr %s return"
-                                            .formatted(
-                                                    IpRange.ipv4(route.subnetCidr()), range.contains(to) ? to : range));
-                        });
+                        .forEach(route -> allowPeerRoute(route, range));
             }
         }
         add("rule", "to_peer drop");
         add("rule", "egress iifname \"p*\" ip daddr @cidrs accept");
         add("rule", "egress iifname \"vx*\" oifname \"p*\" ip saddr @cidrs accept");
+    }
+
+    private void allowPeerRoute(VpcNetwork.PeerRoute route, IpRange peerRange) {
+        IpRange destination = IpRange.ipv4(route.destinationCidr());
+        if (peerRange.overlaps(destination)) {
+            IpRange source = IpRange.ipv4(route.subnetCidr());
+            IpRange allowed = peerRange.contains(destination) ? destination : peerRange;
+            add("rule", "to_peer ip saddr %s ip daddr %s return".formatted(source, allowed));
+        }
     }
 
     /**
@@ -133,8 +134,8 @@ final class RouterRules {
     }
 
     /**
-     * Sends connections for a balancer to its node on this worker, or else to any. They keep the task's address, so the
-     * groups of both sides apply as between tasks.
+     * Sends connections for a balancer to its balancer node on this worker, or else to any. They keep the task's
+     * address, so the groups of both sides apply as between tasks.
      */
     private void balancers(LocalVpc view) {
         add("chain", "to_balancer");
@@ -143,11 +144,10 @@ final class RouterRules {
             String address = IpRange.ipv4Address(balancer.address());
             List<String> nodes = addresses(view.local(), balancer);
             if (nodes.isEmpty()) {
-                nodes = addresses(
-                        view.reachable().stream()
-                                .filter(eni -> !eni.tunnel().isEmpty())
-                                .toList(),
-                        balancer);
+                List<Interface> withTunnel = view.reachable().stream()
+                        .filter(eni -> !eni.tunnel().isEmpty())
+                        .toList();
+                nodes = addresses(withTunnel, balancer);
             }
             script.append("insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"
                     .formatted(address, nodes.isEmpty() ? "drop" : "goto to_balancer"));

@@ -104,13 +104,12 @@ final class TrafficEncryption {
             stored = stages;
             announcing = true;
             settled = false;
+            long encrypted = stages.values().stream()
+                    .filter(EncryptionStage.ENCRYPTED::equals)
+                    .count();
             log.atInfo()
                     .addKeyValue("peers", stages.size())
-                    .addKeyValue(
-                            "encrypted",
-                            stages.values().stream()
-                                    .filter(EncryptionStage.ENCRYPTED::equals)
-                                    .count())
+                    .addKeyValue("encrypted", encrypted)
                     .log("WireGuard peers changed");
         }
         device.configure(WireGuardRules.config(identity.privateKey(), tunnel, peers), WireGuardRules.nftables(peers));
@@ -165,14 +164,14 @@ final class TrafficEncryption {
         }
         return peers.stream()
                 .filter(peer -> enabled && silentPolls.getOrDefault(peer.key().address(), 0) >= MAX_SILENT_POLLS)
-                .map(peer -> HostCheck.NETWORK.error(
-                        "the worker at %s does not answer through WireGuard"
-                                .formatted(peer.tunnel().address()),
-                        "start that worker, or admit UDP port %d at %s and %d here"
-                                .formatted(
-                                        peer.tunnel().wireGuardPort(),
-                                        peer.tunnel().address(),
-                                        tunnel.wireGuardPort())))
+                .map(peer -> silentPeerFinding(peer.tunnel()))
                 .toList();
+    }
+
+    private Finding silentPeerFinding(Tunnel peer) {
+        return HostCheck.NETWORK.error(
+                "the worker at %s does not answer through WireGuard".formatted(peer.address()),
+                "start that worker, or admit UDP port %d at %s and %d here"
+                        .formatted(peer.wireGuardPort(), peer.address(), tunnel.wireGuardPort()));
     }
 }

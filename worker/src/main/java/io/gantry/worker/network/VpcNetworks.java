@@ -95,14 +95,16 @@ public final class VpcNetworks implements AutoCloseable {
     }
 
     private static boolean isEnforced(Mode mode) {
-        String obstacle = mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
-        if (obstacle != null && mode == Mode.ENFORCED) {
-            throw new IllegalStateException("network mode awsvpc cannot be enforced: " + obstacle);
+        String unsupportedReason = mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
+        if (unsupportedReason != null && mode == Mode.ENFORCED) {
+            throw new IllegalStateException("network mode awsvpc cannot be enforced: " + unsupportedReason);
         }
-        if (obstacle != null) {
-            log.atWarn().addKeyValue("why", obstacle).log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
+        if (unsupportedReason != null) {
+            log.atWarn()
+                    .addKeyValue("why", unsupportedReason)
+                    .log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
         }
-        return obstacle == null;
+        return unsupportedReason == null;
     }
 
     public boolean isEnforced() {
@@ -113,10 +115,10 @@ public final class VpcNetworks implements AutoCloseable {
         if (tunnel.isLoopback()) {
             return null;
         }
-        String obstacle =
+        String unsupportedReason =
                 tunnel.wireGuardPort() > 65_535 ? "it needs the port after tunnel-port" : WireGuardIdentity.obstacle();
-        if (obstacle != null) {
-            log.atInfo().addKeyValue("why", obstacle).log("this worker cannot encrypt traffic");
+        if (unsupportedReason != null) {
+            log.atInfo().addKeyValue("why", unsupportedReason).log("this worker cannot encrypt traffic");
             return null;
         }
         try {
@@ -257,7 +259,7 @@ public final class VpcNetworks implements AutoCloseable {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         boolean late = false;
         while (true) {
-            // The last look waits for the changes that are under way.
+            // The last check waits for the changes that are under way.
             Applied state = late ? onLoop(() -> applied) : applied;
             Attachment found = find(state.vpcs(), id);
             String error = found == null

@@ -93,7 +93,7 @@ final class OutputFile {
             }
         }
 
-        /** Looks backwards for the ends of lines; the very last byte ends the last one. */
+        /** Searches backwards for the ends of lines; the very last byte ends the last one. */
         private static Start within(RandomAccessFile reader, int lines) throws IOException {
             byte[] block = new byte[PART_BYTES];
             long size = reader.length();

@@ -22,7 +22,7 @@ record ProcessDirectory(Path path) {
 
     /**
      * Runs the command in a session of its own, so that signals to it spare this shell. The process notes itself down
-     * before it becomes the command: a quick command may be gone before anybody else could look at it.
+     * before it becomes the command: a quick command may be gone before the worker could inspect it.
      */
     private static final String SUPERVISOR = """
             dir=$1

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Turns a container of a task into a process of this machine, or says why that cannot be. */
+/** Turns a container of a task into a process of this machine, or rejects it with the reason. */
 final class ProcessPlanner {
     static final String IMAGE = "host";
     private static final String LOOPBACK = "127.0.0.1";

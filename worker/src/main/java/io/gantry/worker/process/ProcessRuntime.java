@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Containers as processes of this machine. See the package for what they get and what not. */
+/** Runs containers as processes of this machine. The package comment lists the limitations. */
 public final class ProcessRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
@@ -158,16 +158,15 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public void pull(AgentAction.Pull order) {
         String image = order.container().image();
-        events.accept(
-                ProcessPlanner.IMAGE.equals(image)
-                        ? new AgentEvent.Pulled(order.key(), null)
-                        : new AgentEvent.Failed(
-                                order.key(),
-                                Stage.PULL,
-                                ("CannotPullContainerError: this worker runs without a container"
-                                                + " engine and knows only the image host, not %s. Install"
-                                                + " Docker or Podman and set GANTRY_ENGINE=docker")
-                                        .formatted(image)));
+        if (ProcessPlanner.IMAGE.equals(image)) {
+            events.accept(new AgentEvent.Pulled(order.key(), null));
+            return;
+        }
+        String error = ("CannotPullContainerError: this worker runs without a container"
+                        + " engine and knows only the image host, not %s. Install"
+                        + " Docker or Podman and set GANTRY_ENGINE=docker")
+                .formatted(image);
+        events.accept(new AgentEvent.Failed(order.key(), Stage.PULL, error));
     }
 
     @Override
@@ -236,7 +235,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         awaitEnd(supervisor, process);
     }
 
-    /** Sees an end at once; the regular look is for processes of earlier workers. */
+    /** Sees an end at once; the periodic poll is for processes of earlier workers. */
     private void awaitEnd(Process supervisor, WatchedProcess process) {
         Thread.startVirtualThread(() -> {
             try {
@@ -333,7 +332,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         });
     }
 
-    /** The shell that watches a process writes down its end; nobody should remove files meanwhile. */
+    /** The shell that watches a process records its exit; no file may be removed meanwhile. */
     private static void awaitExit(WatchedProcess process, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (process.exit() == null && System.nanoTime() < end && !Thread.interrupted()) {

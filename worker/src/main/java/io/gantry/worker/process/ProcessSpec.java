@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to run a container as a process.
+ * The command, environment and ports of a container that runs as a process.
  *
  * @param workingDirectory null for one of its own
  * @param stopSignal without SIG

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a container's processes use, in the form of the Docker engine's statistics. The network is the machine's own, so
- * there are no figures of it.
+ * Reports the usage of a container's processes in the format of Docker's statistics. There are no network figures, as
+ * the network is the machine's.
  */
 final class ProcessStatistics {
     private static final long NANOS_PER_TICK = 10_000_000;

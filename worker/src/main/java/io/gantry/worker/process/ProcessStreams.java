@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs of processes from the files that they write, and commands beside them: in the same directory, with the same
- * environment.
+ * Streams the logs of processes from their output files, and executes commands in the same directory and environment.
  */
 final class ProcessStreams implements ContainerStreams {
     private static final Logger log = LoggerFactory.getLogger(ProcessStreams.class);
@@ -61,10 +60,10 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     @Override
-    public void logs(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException {
+    public void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = spec(place);
-        if (ask.timestamps() || ask.sinceSeconds() != null) {
+        if (request.timestamps() || request.sinceSeconds() != null) {
             throw new IOException(
                     "The output of plain processes has no timestamps; ask without --timestamps and --since.");
         }
@@ -73,18 +72,18 @@ final class ProcessStreams implements ContainerStreams {
                 .toList();
         try {
             for (OutputFile file : files) {
-                file.begin(ask.tail(), other);
+                file.begin(request.tail(), other);
             }
-            while (ask.follow() && !other.hasLeft()) {
+            while (request.follow() && !other.hasLeft()) {
                 boolean runs = runs(place, spec);
-                boolean news = false;
+                boolean copied = false;
                 for (OutputFile file : files) {
-                    news |= file.copyNew(other);
+                    copied |= file.copyNew(other);
                 }
-                if (!news && !runs) {
+                if (!copied && !runs) {
                     return;
                 }
-                if (!news) {
+                if (!copied) {
                     LockSupport.parkNanos(STEP.toNanos());
                 }
             }
@@ -111,17 +110,17 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = spec(place);
-        if (ask.tty() && !terminals) {
+        if (request.tty() && !terminals) {
             throw new IOException("The worker lacks the program script of util-linux to make a terminal; ask without.");
         }
         if (!place.launched() || !runs(place, spec)) {
             throw new IOException("The container does not run.");
         }
-        Process process = start(place, spec, ask);
-        if (ask.tty()) {
+        Process process = start(place, spec, request);
+        if (request.tty()) {
             other.onResize((columns, rows) -> Terminal.resize(process, columns, rows));
         }
         other.onLeft(() -> hangUp(process));
@@ -146,15 +145,17 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     /** In a session of its own, so that all of it can be ended. */
-    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecAsk ask) throws IOException {
-        List<String> command = ask.tty() ? Terminal.command(ask.command(), ask.columns(), ask.rows()) : ask.command();
+    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecAsk request) throws IOException {
+        List<String> command = request.tty()
+                ? Terminal.command(request.command(), request.columns(), request.rows())
+                : request.command();
         String chosen = spec.workingDirectory();
         Path work = chosen == null ? place.path().resolve("work") : Path.of(chosen);
         ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of("setsid"), spec.inNamespace(command))
                         .toList())
                 .directory(work.toFile());
         builder.environment().clear();
-        if (ask.tty()) {
+        if (request.tty()) {
             builder.environment().put("TERM", "xterm-256color");
         }
         builder.environment().putAll(spec.environment());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Terminals for commands, made by the program {@code script} of util-linux. */
+/** Gives commands a pseudo-terminal, with the program {@code script} of util-linux. */
 final class Terminal {
     private static final Logger log = LoggerFactory.getLogger(Terminal.class);
     private static final int LIMIT_SECONDS = 5;
@@ -20,8 +20,8 @@ final class Terminal {
     private static final Path TERMINALS = Path.of("/dev/pts");
 
     /**
-     * Quietly, without buffers, with echo though nobody sits there, and with the exit code. Signals that this worker
-     * was started to ignore, as by nohup, are not ignored in a terminal.
+     * Quietly, without buffers, with echo even without a user, and with the exit code. Signals that this worker was
+     * started to ignore, as by nohup, are not ignored in a terminal.
      */
     private static final List<String> SCRIPT =
             List.of("env", "--default-signal", "script", "-q", "-f", "-E", "always", "-e", "-c");

@@ -10,13 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that began.
+ * A started process that the runtime monitors.
  *
  * @param began what the kernel said of it then; tells it from later processes with its pid
  */
 record WatchedProcess(ProcessDirectory directory, ProcessSpec spec, ProcStat began) {
 
-    /** How a process ends of which nobody knows the exit code. */
+    /** The reason for an exit whose code is unknown. */
     static final String LOST = "ContainerVanishedError: the process ended without leaving an exit code";
 
     boolean runs() {

@@ -8,8 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Names of containers and volumes. They are made from the task alone, so that the same order carried out twice meets
- * its own result.
+ * Derives the names of containers and volumes from the task alone, so that a repeated action finds its earlier result.
  */
 public final class ContainerNames {
     private static final int HEX_BYTES = 10;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a container needs from elsewhere before it can be made. The methods block, for minutes at worst, and fail with a
- * {@link NamedFailureException} if the task cannot run without the answer.
+ * Fetches the secrets, files and logins that a container needs before it is created. The methods can block for minutes,
+ * and throw a {@link NamedFailureException} if the task cannot run without the result.
  */
 public interface ContainerNeeds {
 

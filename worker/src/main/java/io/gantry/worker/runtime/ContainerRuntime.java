@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs containers. Orders return at once and may come from any thread; each ends in exactly one event, also when it is
- * called off, and ends of containers are told whether or not they were ordered.
+ * Runs containers. Actions return at once and may come from any thread; each results in exactly one event, also when it
+ * is cancelled. Exits of containers are reported whether or not a stop was requested.
  */
 public interface ContainerRuntime extends AutoCloseable {
 
-    /** The engine's version, as the control plane shows it. */
+    /** The container engine's version, as the control plane shows it. */
     String version();
 
     /** Names of the agent capabilities that hold because of this runtime. */
@@ -39,7 +39,7 @@ public interface ContainerRuntime extends AutoCloseable {
 
     void start(AgentAction.Start order);
 
-    /** Forgets an order that has not begun. Only if it does, it says so by an event. */
+    /** Cancels an action that has not begun, and emits an event only if it did. */
     void callOff(AgentAction.CallOff order);
 
     void stop(AgentAction.Stop order);
@@ -54,11 +54,11 @@ public interface ContainerRuntime extends AutoCloseable {
     void removeStray(AgentAction.RemoveStray order);
 
     /**
-     * Removes what nobody needs any more, such as images and what other lives left over. Blocks, for minutes at worst;
-     * what cannot be removed is logged.
+     * Removes unused images and the leftovers of earlier worker processes. Blocks, for minutes at worst; what cannot be
+     * removed is logged.
      *
-     * @param known asked after a look at what there is: the tasks that are not over, or whose containers are still to
-     *     be removed
+     * @param known called after the existing resources are listed: the tasks that are not over, or whose containers are
+     *     still to be removed
      */
     default void tidy(Supplier<? extends Collection<AcsTask>> known) {}
 
@@ -74,7 +74,7 @@ public interface ContainerRuntime extends AutoCloseable {
      */
     @Nullable String statistics(ContainerKey key);
 
-    /** Whether the engine answers. Blocks, for seconds at worst. */
+    /** Whether the container engine answers. Blocks, for seconds at worst. */
     boolean healthy();
 
     /**
@@ -91,7 +91,7 @@ public interface ContainerRuntime extends AutoCloseable {
     /** The logs and commands of its containers. */
     ContainerStreams streams();
 
-    /** Lets go of the engine. The containers run on. */
+    /** Lets go of the container engine. The containers run on. */
     @Override
     void close();
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What containers have logged, and commands executed in them. Calls block until the stream has ended; many may run at
- * the same time. Whoever is at the other end may leave at any time, and the calls return soon after that.
+ * Streams the logs of containers, and executes commands in them. Calls block until the stream has ended, and may run
+ * concurrently. The peer may disconnect at any time, and the call returns soon after.
  */
 public interface ContainerStreams {
 
@@ -40,7 +40,7 @@ public interface ContainerStreams {
      * @param runtimeId of the container, which may have ended
      * @throws IOException whose message says to an operator why that cannot be
      */
-    void logs(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException, InterruptedException;
+    void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException;
 
     /** Opens a container's output after the given positions; an absent one means the start. */
     OutputReader output(String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) throws IOException;
@@ -51,7 +51,7 @@ public interface ContainerStreams {
      * @return the command's exit code
      * @throws IOException whose message says to an operator why that cannot be
      */
-    int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException, InterruptedException;
+    int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException;
 
     /** Serves a stream of calls to a managed task. */
     interface Calls {

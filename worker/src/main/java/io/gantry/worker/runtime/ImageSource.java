@@ -3,9 +3,9 @@ package io.gantry.worker.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a container's image can be pulled from.
+ * A registry location from which a container's image can be pulled.
  *
  * @param image its reference there
- * @param login null for the engine's own logins
+ * @param login null for the container engine's own logins
  */
 public record ImageSource(String image, @Nullable RegistryLogin login) {}

@@ -1,6 +1,6 @@
 package io.gantry.worker.runtime;
 
-/** A failure that goes by a name of its own, such as DockerTimeoutError, whatever it disturbed. */
+/** A failure with its own error name, such as DockerTimeoutError, in whichever stage it occurs. */
 public final class NamedFailureException extends RuntimeException {
 
     /**

@@ -3,7 +3,7 @@ package io.gantry.worker.runtime;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Who reads a stream's output and types its input. */
+/** The remote end of a stream, which reads its output and sends its input. */
 public interface OtherEnd {
 
     /** Where a part of the output belongs. */
@@ -19,7 +19,7 @@ public interface OtherEnd {
      */
     void write(Output output, byte[] bytes, int length) throws IOException;
 
-    /** What is typed. Ends when there is no more, or nobody any more. */
+    /** The peer's input. Ends when the peer closes it or disconnects. */
     InputStream input();
 
     /** Calls {@code resized} now and whenever the terminal has another size. */
@@ -30,7 +30,7 @@ public interface OtherEnd {
 
     boolean hasLeft();
 
-    /** Learns of a terminal's size. */
+    /** Receives a terminal's size. */
     interface Resized {
         void to(int columns, int rows);
     }

@@ -3,7 +3,7 @@ package io.gantry.worker.runtime;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** A process and everything it has started. Java can signal single processes only. */
+/** Signals a process group, as Java can signal single processes only. */
 public final class ProcessGroup {
     private static final int PATIENCE_SECONDS = 5;
 

@@ -3,7 +3,7 @@ package io.gantry.worker.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who we are to a registry of images.
+ * The credentials for an image registry.
  *
  * @param server the registry it is for; null for that of the image
  */

@@ -10,11 +10,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** Runs orders in the background and turns their failures into events. */
+/** Runs actions in the background and turns their failures into events. */
 public final class StageWork {
     /**
-     * Engines are no faster if they are asked for more at a time than their processors carry, and the first containers
-     * take longer. Starts wait for starts only, so that what is made gets going.
+     * Container engines are no faster if they are asked for more at a time than their processors carry, and the first
+     * containers take longer. Starts wait for starts only, so that what is made gets going.
      */
     static final int MAKES = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
 
@@ -24,7 +24,7 @@ public final class StageWork {
     private final Semaphore makes = new Semaphore(MAKES, true);
     private final Semaphore starts = new Semaphore(STARTS, true);
 
-    /** Orders whose turn has not come. Whoever takes one out decides what becomes of it. */
+    /** Queued actions. The thread that removes one runs or cancels it. */
     private final Set<Order> waiting = ConcurrentHashMap.newKeySet();
 
     private final Consumer<AgentEvent> events;
@@ -46,7 +46,7 @@ public final class StageWork {
 
     private record Order(ContainerKey key, Stage stage) {}
 
-    /** What an order takes to be carried out. */
+    /** The blocking work of one action. */
     public interface Work {
         void run() throws IOException, InterruptedException;
     }
@@ -67,7 +67,7 @@ public final class StageWork {
         inBackground(key, stage, () -> inTurn(turns, order, work));
     }
 
-    /** An order whose turn has not come never begins; one that has begun goes on. */
+    /** A queued action never begins; one that has begun goes on. */
     public void callOff(ContainerKey key, Stage stage) {
         if (waiting.remove(new Order(key, stage))) {
             events.accept(new AgentEvent.CalledOff(key, stage));

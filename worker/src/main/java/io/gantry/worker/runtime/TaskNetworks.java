@@ -50,7 +50,7 @@ public interface TaskNetworks {
      * Connects the network namespace of a process to the task's VPC, unless it is connected, and waits for its Service
      * Connect endpoints.
      *
-     * @param hosts the hosts file of the task's containers, if the engine names it
+     * @param hosts the hosts file of the task's containers, if the container engine names it
      */
     void attach(AcsTask task, long pid, @Nullable Path hosts) throws IOException, InterruptedException;
 
@@ -63,8 +63,8 @@ public interface TaskNetworks {
     List<String> createNamespace(AcsTask task) throws IOException, InterruptedException;
 
     /**
-     * Waits for the Service Connect endpoints of one container in network mode bridge. They are served until the engine
-     * deletes the namespace's file.
+     * Waits for the Service Connect endpoints of one container in network mode bridge. They are served until the
+     * container engine deletes the namespace's file.
      */
     void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts)
             throws IOException, InterruptedException;

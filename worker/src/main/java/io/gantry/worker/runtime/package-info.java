@@ -1,7 +1,7 @@
 /**
- * What the worker needs of whatever runs its containers. {@link io.gantry.worker.runtime.ContainerRuntime} is
- * implemented once over a container engine and once over plain processes. Orders return at once; what comes of them
- * arrives as events.
+ * The interfaces between the worker and its container runtime. {@link io.gantry.worker.runtime.ContainerRuntime} has
+ * one implementation for a container engine and one for plain processes. Actions return at once; their results arrive
+ * as events.
  */
 @NullMarked
 package io.gantry.worker.runtime;

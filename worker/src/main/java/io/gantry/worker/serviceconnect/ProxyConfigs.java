@@ -139,15 +139,12 @@ public final class ProxyConfigs {
                 protocol == AppProtocol.HTTP2 || protocol == AppProtocol.GRPC ? "HTTP2" : "HTTP1",
                 Map.of(ServiceConnectAttributes.DISCOVERY_NAME, discoveryName),
                 NO_CHECK,
-                servers.stream()
-                        .map(server -> new TargetGroupConfig.Target(
-                                server.task(),
-                                server.address(),
-                                server.port(),
-                                !server.published(),
-                                !server.ready(),
-                                true))
-                        .toList());
+                servers.stream().map(ProxyConfigs::target).toList());
+    }
+
+    private static TargetGroupConfig.Target target(Server server) {
+        return new TargetGroupConfig.Target(
+                server.task(), server.address(), server.port(), !server.published(), !server.ready(), true);
     }
 
     private static Protocol protocol(AppProtocol protocol) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The channel over which work arrives. */
+/** The ACS connection, over which the control plane sends tasks and other desired state. */
 final class AcsChannel implements Link.Use {
     private static final Logger log = LoggerFactory.getLogger(AcsChannel.class);
     static final String UPDATES_DISABLED = "Updates are disabled";

@@ -3,7 +3,7 @@ package io.gantry.worker.session;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Ever longer pauses between attempts, each a little random so that workers do not march in step. */
+/** Computes exponential delays between attempts, with jitter so that workers do not retry at the same time. */
 final class Backoff {
     private static final double FIRST_MILLIS = 250;
     private static final double FACTOR = 1.5;

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** A worker's place in its cluster. Everything happens on the given loop; call its methods there. */
+/** Registers a worker in its cluster and maintains its connections. Call its methods on the given loop. */
 public final class ControlPlaneSession {
     private static final Logger log = LoggerFactory.getLogger(ControlPlaneSession.class);
 
@@ -151,11 +151,11 @@ public final class ControlPlaneSession {
                 if (message.contains(WorkerDeregistration.NOTICE)) {
                     parts.tasks().stopServiceTasks();
                 }
-                again(
-                        parts.tasks().containerInstanceArn() == null
-                                ? code + ": " + message
-                                : "%s: %s (if the control plane has forgotten this worker for".formatted(code, message)
-                                        + " good, stop it and empty its data directory)");
+                String why = parts.tasks().containerInstanceArn() == null
+                        ? code + ": " + message
+                        : "%s: %s (if the control plane has forgotten this worker for".formatted(code, message)
+                                + " good, stop it and empty its data directory)";
+                again(why);
             }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);
         }

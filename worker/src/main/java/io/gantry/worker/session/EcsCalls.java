@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Calls of the control plane on behalf of containers. They block and may come from any thread. */
+/** Calls the control plane on behalf of containers. Calls block and may come from any thread. */
 public final class EcsCalls {
     /** Lets our own limit come first, which tells a late answer from a broken connection. */
     private static final Duration GRACE = Duration.ofSeconds(1);
@@ -53,10 +53,10 @@ public final class EcsCalls {
                 String message,
                 @Nullable String requestId) implements Answer {}
 
-        /** Nobody could be asked. */
+        /** No node was reachable. */
         record Unreachable(String why) implements Answer {}
 
-        /** Nobody answered in time. */
+        /** No node answered in time. */
         record TimedOut() implements Answer {}
     }
 

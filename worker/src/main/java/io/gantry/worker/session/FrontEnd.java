@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** The HTTP API of the control plane, at whichever node answered last. */
+/** Calls the control plane's HTTP API, at the node that answered last. */
 final class FrontEnd {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     static final String TARGET = "AmazonEC2ContainerServiceV20141113.";
@@ -30,7 +30,7 @@ final class FrontEnd {
         /** The control plane will not do it. */
         record Refused(String code, String message) implements Answer {}
 
-        /** Nobody could do it now. */
+        /** The control plane is temporarily unavailable. */
         record Unavailable(String why) implements Answer {}
     }
 
@@ -59,7 +59,7 @@ final class FrontEnd {
         return endpoints.get(current);
     }
 
-    /** Turns to another node, unless somebody already turned away from {@code endpoint}. */
+    /** Turns to another node, unless another caller has turned away from {@code endpoint}. */
     void avoid(URI endpoint) {
         if (current().equals(endpoint)) {
             current = (current + 1) % endpoints.size();

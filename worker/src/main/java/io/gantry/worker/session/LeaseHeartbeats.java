@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks over one connection for the lease to be renewed, again and again. A node that does not answer may be cut off
- * from the others, so it is left before the lease is over.
+ * Renews the lease with periodic heartbeats over one connection. A node that does not answer may be partitioned, so the
+ * worker disconnects from it before the lease expires.
  */
 final class LeaseHeartbeats {
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** A node that has answered none for so long is left. */
+    /** The worker disconnects from a node that has answered no heartbeat for this long. */
     static final Duration PATIENCE = Duration.ofSeconds(6);
 
     private final WorkerTasks tasks;

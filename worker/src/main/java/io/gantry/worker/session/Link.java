@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One socket to the control plane, opened again and again. Where to is asked before each attempt: nodes come and go.
+ * Maintains one socket to the control plane, and reconnects. It discovers the endpoint before each attempt, as nodes
+ * change.
  */
 final class Link {
     private static final Logger log = LoggerFactory.getLogger(Link.class);
@@ -56,7 +57,7 @@ final class Link {
     private int attempt;
     private boolean stopped;
 
-    Link(String name, SessionParts parts, Backoff backoff, Use use) {
+    Link(String name, SessionParts parts, Backoff backoff, Use handler) {
         this.name = name;
         this.frontEnd = parts.frontEnd();
         this.transport = parts.transport();
@@ -66,7 +67,7 @@ final class Link {
         this.settings = parts.settings();
         this.tasks = parts.tasks();
         this.backoff = backoff;
-        this.use = use;
+        this.use = handler;
     }
 
     void connect() {

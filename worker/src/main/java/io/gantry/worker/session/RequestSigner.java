@@ -4,7 +4,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
 
-/** Proves to the control plane who is calling. */
+/** Signs requests to the control plane. */
 @FunctionalInterface
 public interface RequestSigner {
 

@@ -118,9 +118,9 @@ final class Requests {
 
     /** The same port on IPv6 is left out, as Amazon's agent does unless it is told otherwise. */
     private static List<PortBinding> told(List<PortBinding> all) {
-        List<PortBinding> told =
+        List<PortBinding> withoutIpv6 =
                 all.stream().filter(binding -> !binding.bindIP().equals("::")).toList();
-        return told.isEmpty() ? all : told;
+        return withoutIpv6.isEmpty() ? all : withoutIpv6;
     }
 
     /** Seconds since the epoch, to the millisecond. */

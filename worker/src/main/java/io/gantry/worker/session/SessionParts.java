@@ -3,7 +3,7 @@ package io.gantry.worker.session;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 
-/** What the parts of a session share. */
+/** The dependencies that the parts of a session share. */
 record SessionParts(
         SessionSettings settings,
         FrontEnd frontEnd,

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a worker says of itself, and to whom.
+ * The control plane's endpoints, and the data with which a worker registers.
  *
  * @param endpoints of the control plane's nodes; any one will do. It may grow, see {@link KnownNodes}
  * @param cluster name or ARN

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries reports to the control plane until it takes them. One report per task at a time, since the agent makes the
- * next only after the answer; a few tasks at a time.
+ * Submits task reports until the control plane acknowledges them. Each task has at most one in flight, since the agent
+ * builds the next only after the response; a few tasks are submitted at a time.
  */
 final class StateReporter {
     private static final Logger log = LoggerFactory.getLogger(StateReporter.class);
@@ -36,7 +36,7 @@ final class StateReporter {
         this.tasks = tasks;
     }
 
-    /** From now on there is somebody to report to. */
+    /** Starts submitting, once the worker is registered. */
     void open() {
         open = true;
         startWaiting();

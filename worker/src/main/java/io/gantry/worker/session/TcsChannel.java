@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The channel over which readings leave. */
+/** The TCS connection, over which the worker sends metrics and health. */
 final class TcsChannel implements Link.Use {
     private static final Logger log = LoggerFactory.getLogger(TcsChannel.class);
     private static final long INTERVAL_MILLIS = TrafficCounts.INTERVAL_MILLIS;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP and WebSocket. Callbacks may come from any thread. */
+/** Sends HTTP requests and opens WebSockets. Callbacks may come from any thread. */
 public interface Transport {
 
     /** Posts {@code body}; exactly one answer follows. */

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the session needs of the rest of the worker. Called on the session's loop only. */
+/** The session's interface to the rest of the worker. Called on the session's loop only. */
 public interface WorkerTasks {
 
     /** Takes over wanted tasks; they are remembered for good when this returns. */
@@ -63,7 +63,7 @@ public interface WorkerTasks {
     /** Changes the leases of known tasks, and returns those that are journaled and in force. */
     List<TaskLease> updateLeases(List<TaskLease> leases);
 
-    /** Reads off what tasks use and how they feel, and answers on the session's loop. */
+    /** Reads the usage and health of tasks, and answers on the session's loop. */
     void sample(Consumer<Sample> answer);
 
     /** One reading of everything. */

@@ -1,8 +1,8 @@
 /**
- * The worker's side of the conversation with the control plane: registration, the two agent sockets, and reports.
- * {@link io.gantry.worker.session.ControlPlaneSession} is a step machine on one loop and knows sockets only through
- * {@link io.gantry.worker.session.Transport}, so that it runs unchanged in virtual time. It never gives up: whatever
- * fails is tried again, at another control-plane node where there is one.
+ * The worker's side of the agent protocol: registration, the ACS and TCS sockets, and reports.
+ * {@link io.gantry.worker.session.ControlPlaneSession} is a state machine on one loop and uses sockets only through
+ * {@link io.gantry.worker.session.Transport}, so that it runs unchanged in virtual time. Failures are retried without
+ * limit, at another node where there is one.
  */
 @NullMarked
 package io.gantry.worker.session;

@@ -4,7 +4,7 @@ import io.gantry.worker.linux.DiskSpace;
 import java.util.List;
 
 /**
- * How scarce the space is on the disks of a task.
+ * The free space on the disks of a task, compared with their reserve.
  *
  * @param freeBytes a disk with several directories counts several times, which only measures earlier
  * @param reserveBytes the least reserve of those disks that have less free than theirs

@@ -97,14 +97,15 @@ public final class StorageMonitor implements AutoCloseable {
             if (fillingTheDisk.stream().allMatch(task -> !task.stopping)) {
                 fillingTheDisk.stream()
                         .max(Comparator.comparingLong(Task::bytes))
-                        .ifPresent(task -> stop(
-                                task,
-                                "the worker's disk is nearly full, and the task uses %d MiB"
-                                        .formatted(task.bytes() >> 20)));
+                        .ifPresent(this::stopForFullDisk);
             }
         } catch (RuntimeException failure) {
             log.atWarn().setCause(failure).log("cannot check ephemeral storage");
         }
+    }
+
+    private void stopForFullDisk(Task task) {
+        stop(task, "the worker's disk is nearly full, and the task uses %d MiB".formatted(task.bytes() >> 20));
     }
 
     /** Enforces the task's limit, and tells whether it is filling a disk that is nearly full. */

@@ -1,6 +1,6 @@
 /**
- * Enforces the ephemeral storage of Fargate tasks. Engines have no quotas on most file systems, so it is measured.
- * {@link io.gantry.worker.storage.StorageMonitor} is the entry type.
+ * Enforces the ephemeral storage of Fargate tasks. Container engines have no quotas on most file systems, so it is
+ * measured. {@link io.gantry.worker.storage.StorageMonitor} is the entry type.
  */
 @NullMarked
 package io.gantry.worker.storage;

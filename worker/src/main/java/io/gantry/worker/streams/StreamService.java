@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries the streams that nodes ask for, each on a thread of its own. */
+/** Serves the streams that nodes request, each on its own thread. */
 public final class StreamService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamService.class);
     private static final int MOST = 100;
@@ -142,7 +142,7 @@ public final class StreamService implements AutoCloseable {
                 : String.valueOf(cause);
     }
 
-    /** What to say in the end. */
+    /** Serves the stream, and returns its final control message. */
     private StreamControl serve(GantryStreamMessage order, StreamSocket socket) throws InterruptedException {
         try {
             if (open.size() - carryingCalls.get() > MOST && !ManagedTasks.owns(order.taskArn())) {

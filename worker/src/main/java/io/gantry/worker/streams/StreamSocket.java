@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A dialled socket as the other end of a stream. Few messages are under way at a time: who writes waits for their
- * places.
- */
+/** Implements a stream's peer over a WebSocket to a node. Writers block while too many messages are in flight. */
 final class StreamSocket implements OtherEnd {
     private static final Logger log = LoggerFactory.getLogger(StreamSocket.class);
     private static final int PLACES = 16;
@@ -138,7 +135,7 @@ final class StreamSocket implements OtherEnd {
         }
     }
 
-    /** Says something after everything that was written; lost if the other end has left. */
+    /** Sends a control message after all earlier output; lost if the other end has left. */
     void say(StreamControl control) {
         run(() -> socket.writeTextMessage(control.encode()));
     }
@@ -176,7 +173,7 @@ final class StreamSocket implements OtherEnd {
         return left.isDone();
     }
 
-    /** Tells the latest size, one at a time and away from the event loop, which must not wait. */
+    /** Delivers the latest size, one at a time and away from the event loop, which must not wait. */
     private static final class Sizes {
         private @Nullable Resized listener;
         private int columns;

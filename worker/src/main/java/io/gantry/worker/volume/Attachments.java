@@ -35,11 +35,8 @@ final class Attachments {
             for (AcsVolume volume : task.spec().volumes()) {
                 AcsVolume.EbsVolume ebs = volume.ebsVolumeConfiguration();
                 if (ebs != null) {
-                    keys.put(
-                            volume.name(),
-                            new VolumeKey(
-                                    String.valueOf(ebs.volumeId()),
-                                    Objects.requireNonNullElse(ebs.gantryGeneration(), 0L)));
+                    long generation = Objects.requireNonNullElse(ebs.gantryGeneration(), 0L);
+                    keys.put(volume.name(), new VolumeKey(String.valueOf(ebs.volumeId()), generation));
                 }
             }
         }

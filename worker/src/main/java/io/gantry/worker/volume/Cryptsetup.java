@@ -16,10 +16,7 @@ public final class Cryptsetup implements BlockEncryption {
         try {
             return Executables.find("cryptsetup") != null
                     && Executables.find("mkfs.xfs") != null
-                    && (Files.exists(Path.of("/sys/module/dm_crypt"))
-                            || Programs.pipe(Programs.command("modprobe", "dm-crypt"))
-                                            .status()
-                                    == 0)
+                    && (Files.exists(Path.of("/sys/module/dm_crypt")) || loadModule())
                     && Files.exists(DEVICES.resolve("control"));
         } catch (IOException noModprobe) {
             return false;
@@ -27,6 +24,10 @@ public final class Cryptsetup implements BlockEncryption {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    private static boolean loadModule() throws IOException, InterruptedException {
+        return Programs.pipe(Programs.command("modprobe", "dm-crypt")).status() == 0;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.gantry.common.volume.VolumeStatus.State;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is desired and known of one volume, and what follows from it; pure.
+ * The desired and actual state of one volume, and its next step; pure.
  *
  * @param desired null if the control plane does not list it
  * @param sizeBytes null if it does not exist

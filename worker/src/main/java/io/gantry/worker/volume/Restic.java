@@ -178,17 +178,18 @@ final class Restic {
             }
             line.addAll(List.of(arguments));
             ProcessBuilder command = Programs.command("restic", line.toArray());
+            String location = "rest:%s://%s:%s@%s%s"
+                    .formatted(
+                            uri.getScheme(),
+                            encode(repository.username()),
+                            encode(repository.secret()),
+                            uri.getRawAuthority(),
+                            repository.path());
             // Other users can read a command line, but not the environment.
             command.environment()
                     .putAll(Map.of(
                             "RESTIC_REPOSITORY",
-                            "rest:%s://%s:%s@%s%s"
-                                    .formatted(
-                                            uri.getScheme(),
-                                            encode(repository.username()),
-                                            encode(repository.secret()),
-                                            uri.getRawAuthority(),
-                                            repository.path()),
+                            location,
                             "RESTIC_PASSWORD",
                             repository.password(),
                             "TMPDIR",

@@ -91,9 +91,9 @@ final class VolumeReconciler {
             }
             store.grow(desired);
         } else if (step == Step.CREATE && desired != null) {
-            String obstacle = LoopMounts.obstacle();
-            if (obstacle != null) {
-                throw new VolumeException(obstacle);
+            String unsupportedReason = LoopMounts.obstacle();
+            if (unsupportedReason != null) {
+                throw new VolumeException(unsupportedReason);
             }
             store.create(desired, restic);
         }

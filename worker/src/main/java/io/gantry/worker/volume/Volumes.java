@@ -211,12 +211,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         GantryVolumeMessage latest = desired;
         try {
             for (VolumeKey key : keys) {
-                VolumePassphrase passphrase = (latest == null ? NOTHING : latest)
-                        .volumes().stream()
-                                .filter(each -> each.key().equals(key))
-                                .findFirst()
-                                .map(DesiredVolume::passphrase)
-                                .orElse(null);
+                VolumePassphrase passphrase = passphraseOf(key, latest == null ? NOTHING : latest);
                 store.locked(key, () -> store.mount(key, passphrase));
             }
             return true;
@@ -227,6 +222,14 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             }
             throw failure;
         }
+    }
+
+    private static @Nullable VolumePassphrase passphraseOf(VolumeKey key, GantryVolumeMessage message) {
+        return message.volumes().stream()
+                .filter(each -> each.key().equals(key))
+                .findFirst()
+                .map(DesiredVolume::passphrase)
+                .orElse(null);
     }
 
     /** False while a volume may still become available; throws if one will not. */

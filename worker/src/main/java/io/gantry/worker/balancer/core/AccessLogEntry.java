@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What is known about one request, and its line in the format of AWS's access logs. */
+/** Collects the fields of one request, and renders its line in the format of AWS's access logs. */
 public final class AccessLogEntry {
     /** Longer texts of a client are cut off. */
     private static final int MAX_TEXT_CHARS = 16 * 1024;

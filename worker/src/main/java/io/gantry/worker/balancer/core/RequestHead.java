@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What rules see of a request.
+ * The parts of a request that listener rules match on.
  *
  * @param host without the port
  * @param path as sent

@@ -6,8 +6,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cookies that bind a client to a target or a target group. A value is a token and an expiry time, so every node of
- * a balancer understands it without shared state.
+ * The cookies that bind a client to a target or a target group. A value is a token and an expiry time, so every
+ * balancer node understands it without shared state.
  */
 public enum StickyCookie {
     TARGET("AWSALB"),

@@ -12,7 +12,7 @@ public record TargetChoice(String algorithm, long slowStartMillis, int minHealth
 
     /** What the choice needs to know of a target. */
     public interface Candidate {
-        /** Identifies the registration without revealing its address; equal on all nodes. */
+        /** Identifies the registration without revealing its address; equal on all balancer nodes. */
         String token();
 
         boolean healthy();

@@ -2,10 +2,10 @@ package io.gantry.worker.docker.cgroup;
 
 import java.io.IOException;
 
-/** Where the cgroups of tasks are made, which hold the cgroups of their containers. */
+/** Creates and removes the cgroups of tasks, which are the parents of their containers' cgroups. */
 interface CgroupTree {
 
-    /** The name of a task's cgroup as the engine wants it for the parent of a container's. */
+    /** The name of a task's cgroup as the container engine wants it for the parent of a container's. */
     String parent(String taskId);
 
     /**

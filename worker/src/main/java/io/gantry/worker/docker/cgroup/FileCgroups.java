@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cgroups made in the kernel's own file system, for engines with the driver {@code cgroupfs}. They are called
- * {@code /ecs/<task id>} as those of Amazon's agent.
+ * Creates cgroups in the kernel's file system, for container engines with the driver {@code cgroupfs}. They are named
+ * {@code /ecs/<task id>}, as those of Amazon's agent.
  *
  * @see <a href="https://docs.kernel.org/admin-guide/cgroup-v2.html">cgroup v2</a>
  * @see <a href="https://docs.kernel.org/admin-guide/cgroup-v1/">cgroup v1</a>

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Cgroups of engines with the driver {@code systemd}: systemd makes them, as slices that live until they are stopped.
- * They are called {@code ecstasks-<task id>.slice} as those of Amazon's agent.
+ * Creates cgroups as systemd slices, for container engines with the driver {@code systemd}. A slice exists until it is
+ * stopped, and is named {@code ecstasks-<task id>.slice}, as those of Amazon's agent.
  */
 final class SystemdCgroups implements CgroupTree {
     private static final long MICROS_PER_SECOND = 1_000_000;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the containers of a task to the limits of the task as a whole, by a cgroup around them. That takes root on the
- * engine's own machine; without it these limits count in placement only.
+ * Enforces task-level limits with a parent cgroup for the task's containers. That needs root on the container engine's
+ * machine; without it the limits count in placement only.
  */
 public final class TaskCgroups {
     private static final Logger log = LoggerFactory.getLogger(TaskCgroups.class);

@@ -3,7 +3,7 @@ package io.gantry.worker.docker.cgroup;
 import io.gantry.common.acs.AcsTask;
 
 /**
- * What all containers of a task may use together.
+ * The limits on all containers of a task together.
  *
  * @param vcpus processors at most, 0 for no limit
  * @param shares weight against other tasks, in the scale of cgroup version 1

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Negotiates the Engine API version. Every response names the engine's newest version, so the result follows an engine
- * that is upgraded while the worker runs.
+ * Negotiates the Engine API version. Every response names the container engine's newest version, so the result follows
+ * an engine that is upgraded while the worker runs.
  */
 final class ApiVersion extends DockerClientConfigDelegate {
     /** The newest version that tests run against. */

@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends every call that the engine does not answer in time, also when it took the connection and says nothing. Sockets
- * of the Unix kind know no time-outs in Java, hence a thread for each call.
+ * Fails every call that the container engine does not answer in time, also after it has accepted the connection. Unix
+ * sockets have no timeouts in Java, so each call runs on its own thread.
  *
- * <p>A proxy, because the library's class of requests carries an annotation that is not on the class path, and whoever
- * names it cannot be compiled without a warning.
+ * <p>A proxy, because the library's class of requests carries an annotation that is not on the class path, and code
+ * that names it does not compile without a warning.
  */
 public final class BoundedTransport implements InvocationHandler {
     public static final String TIMEOUT = "DockerTimeoutError";

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * How long the engine may take to answer a request; the numbers are those of Amazon's agent.
+ * The timeout of a request to the container engine; the values are those of Amazon's agent.
  *
  * @param transition what the engine is asked for, as Amazon's agent words it
  * @param streams only the head of the answer is awaited, its body may go on for ever
@@ -30,7 +30,7 @@ public record CallLimit(Duration limit, String transition, boolean streams) {
         String path = question < 0 ? pathAndQuery : pathAndQuery.substring(0, question);
         path = VERSION.matcher(path).replaceFirst("");
         if (path.equals("/images/create")) {
-            // The head comes with the manifest; the body is watched by whoever pulls.
+            // The head comes with the manifest; the body is monitored by the caller.
             return new CallLimit(MANIFEST, "pulled", true);
         }
         if (STREAMS.matcher(path).matches()) {

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the engine. */
+/** Locates the container engine and connects to it. */
 public final class DockerConnection {
     private static final Logger log = LoggerFactory.getLogger(DockerConnection.class);
 
@@ -34,16 +34,12 @@ public final class DockerConnection {
 
     private static DockerClient open(DefaultDockerClientConfig config, BiFunction<String, String, CallLimit> limits) {
         ApiVersion version = new ApiVersion(config);
-        return DockerClientImpl.getInstance(
-                version,
-                BoundedTransport.around(
-                        new ZerodepDockerHttpClient.Builder()
-                                .dockerHost(config.getDockerHost())
-                                .sslConfig(config.getSSLConfig())
-                                .connectionTimeout(Duration.ofSeconds(5))
-                                .build(),
-                        limits,
-                        version::update));
+        var http = new ZerodepDockerHttpClient.Builder()
+                .dockerHost(config.getDockerHost())
+                .sslConfig(config.getSSLConfig())
+                .connectionTimeout(Duration.ofSeconds(5))
+                .build();
+        return DockerClientImpl.getInstance(version, BoundedTransport.around(http, limits, version::update));
     }
 
     /** Whether the engine runs on this machine. */
@@ -51,7 +47,7 @@ public final class DockerConnection {
         return "unix".equals(settings().getDockerHost().getScheme());
     }
 
-    /** Where the engine is: {@code DOCKER_HOST}, the Docker context, or the first usual socket. */
+    /** Where the engine is: {@code DOCKER_HOST}, the Docker context, or the first default socket. */
     public static DefaultDockerClientConfig settings() {
         DefaultDockerClientConfig.Builder builder = DefaultDockerClientConfig.createDefaultConfigBuilder();
         return System.getenv("DOCKER_HOST") == null

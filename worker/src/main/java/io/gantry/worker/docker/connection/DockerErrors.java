@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The texts of failures, as Amazon's agent reports them: the name of the error, then what the engine said. Programs
- * match on their beginnings.
+ * Formats failures as Amazon's agent reports them: the error's name, then the container engine's message. Programs
+ * match on the prefix.
  */
 public final class DockerErrors {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -41,8 +41,8 @@ public final class DockerErrors {
 
     /** What the engine said, or why it did not. */
     public static String message(Exception failure) {
-        if (failure instanceof DockerException said) {
-            return "Error response from daemon: " + daemonMessage(said);
+        if (failure instanceof DockerException rejection) {
+            return "Error response from daemon: " + daemonMessage(rejection);
         }
         if (cause(failure) instanceof IOException unreachable) {
             return "Cannot connect to the container engine: " + unreachable.getMessage();
@@ -60,8 +60,8 @@ public final class DockerErrors {
     }
 
     /** Without the status and the JSON around it. */
-    static String daemonMessage(DockerException said) {
-        String text = String.valueOf(said.getMessage());
+    static String daemonMessage(DockerException rejection) {
+        String text = String.valueOf(rejection.getMessage());
         Matcher status = STATUS.matcher(text);
         String body = (status.matches() ? status.group(1) : text).strip();
         String message = message(body);
@@ -90,13 +90,14 @@ public final class DockerErrors {
     }
 
     /** Whether a container of that name exists. Docker responds with 409, Podman with 500. */
-    public static boolean isNameConflict(DockerException said) {
-        return said instanceof ConflictException || daemonMessage(said).contains("name is already in use");
+    public static boolean isNameConflict(DockerException rejection) {
+        return rejection instanceof ConflictException
+                || daemonMessage(rejection).contains("name is already in use");
     }
 
-    /** Whether somebody else has a port that the container wants. */
-    public static boolean saysPortTaken(DockerException said) {
-        return PORT_TAKEN.matcher(daemonMessage(said)).find();
+    /** Whether a host port of the container is already in use. */
+    public static boolean saysPortTaken(DockerException rejection) {
+        return PORT_TAKEN.matcher(daemonMessage(rejection)).find();
     }
 
     /**
@@ -110,7 +111,7 @@ public final class DockerErrors {
                 "Could not transition to " + transition + "; timed out after waiting " + spelt(waited));
     }
 
-    /** As Go spells durations: 30s, 4m0s, 2h0m0s. */
+    /** Formats a duration as Go does: 30s, 4m0s, 2h0m0s. */
     private static String spelt(Duration duration) {
         String seconds = duration.toSecondsPart() + "s";
         if (duration.toMinutes() == 0) {

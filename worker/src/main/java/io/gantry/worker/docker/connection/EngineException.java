@@ -1,6 +1,6 @@
 package io.gantry.worker.docker.connection;
 
-/** A failure that has a name of its own in the words of Amazon's agent. */
+/** A failure of the container engine, with the error name that Amazon's agent uses. */
 public final class EngineException extends RuntimeException {
     private final String name;
 

@@ -5,7 +5,7 @@ import com.github.dockerjava.api.model.VersionComponent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The engines whose behaviour differs behind the same API. */
+/** The container engines whose behaviour differs behind the same API. */
 public enum EngineKind {
     DOCKER,
     /** Docker with the containerd image store. */

@@ -22,8 +22,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A connection to the engine that a started command has taken over, in both directions. The library's own cannot say
- * that there is no more input, which {@code cat} waits for.
+ * A bidirectional connection to the container engine that an exec command has hijacked. The library's own cannot signal
+ * the end of input, which {@code cat} waits for.
  *
  * @see <a href="https://docs.docker.com/reference/api/engine/version/v1.44/#tag/Exec/operation/ExecStart">Docker Engine
  *     API, start an exec instance</a>

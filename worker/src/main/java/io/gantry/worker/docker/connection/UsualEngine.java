@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Where engines listen that nobody has configured. It knows nothing of the engine's client, as loading that takes half
- * a worker's start.
+ * Detects a container engine from the environment and the default sockets. It does not use the Docker client, whose
+ * loading takes half of a worker's start.
  */
 public final class UsualEngine {
     static final Path DOCKER = Path.of("/var/run/docker.sock");
 
     private UsualEngine() {}
 
-    /** Whether there is reason to ask for an engine: somebody listens, or settings name one. */
+    /** Whether an engine is likely: a default socket accepts connections, or the settings name one. */
     public static boolean isLikely() {
         Path home = Path.of(System.getProperty("user.home"));
         if (Stream.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG").anyMatch(System.getenv()::containsKey)

@@ -1,4 +1,4 @@
-/** Finds the engine, and calls it within time limits. */
+/** Finds the container engine, and calls it within time limits. */
 @NullMarked
 package io.gantry.worker.docker.connection;
 

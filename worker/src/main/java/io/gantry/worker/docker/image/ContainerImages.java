@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulls a container's image from the installation's registry, from a mirror, or from where its name says. The engine
- * knows the image by the name that it was pulled under.
+ * Pulls a container's image from the installation's registry, from a mirror, or from where its name says. The container
+ * engine knows the image by the name that it was pulled under.
  */
 public final class ContainerImages {
 

@@ -23,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Brings images to this machine. An image that several containers want at the same time is pulled once, and all of them
- * get what came of it.
- */
+/** Pulls images through the container engine. Concurrent requests for one image share a single pull and its result. */
 public final class DockerImages {
     private static final Logger log = LoggerFactory.getLogger(DockerImages.class);
     private static final double BACKOFF = 1.5;
@@ -55,7 +52,7 @@ public final class DockerImages {
         @Nullable RegistryLogin login() throws IOException, InterruptedException;
     }
 
-    /** Who sees what depends on who asks, so another user's pull does not count. */
+    /** Identifies a pull in progress. Access depends on the login, so different logins share no pull. */
     private record Flight(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
 
     /**
@@ -92,7 +89,7 @@ public final class DockerImages {
     @Nullable String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
         boolean joins = underWay.keySet().stream()
-                .anyMatch(flight -> flight.image().equals(image) && (login == null || login.equals(flight.login())));
+                .anyMatch(pullKey -> pullKey.image().equals(image) && (login == null || login.equals(pullKey.login())));
         if (joins && ImageName.of(image).digest() == null) {
             // The pull that this joins may have read the tag before it moved.
             var _ = pullWithLogins(image, login, access, hasCopy);
@@ -221,10 +218,10 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pullWithOthers(Flight flight) throws InterruptedException {
-        CompletableFuture<@Nullable String> result = underWay.computeIfAbsent(flight, _ -> {
+    private @Nullable String pullWithOthers(Flight pullKey) throws InterruptedException {
+        CompletableFuture<@Nullable String> result = underWay.computeIfAbsent(pullKey, _ -> {
             CompletableFuture<@Nullable String> begun = new CompletableFuture<>();
-            Thread.ofVirtual().name("pull").start(() -> land(flight, begun));
+            Thread.ofVirtual().name("pull").start(() -> land(pullKey, begun));
             return begun;
         });
         try {
@@ -237,40 +234,40 @@ public final class DockerImages {
         }
     }
 
-    private void land(Flight flight, CompletableFuture<@Nullable String> result) {
+    private void land(Flight pullKey, CompletableFuture<@Nullable String> result) {
         try {
-            String digest = pullPatiently(flight);
-            underWay.remove(flight);
+            String digest = pullPatiently(pullKey);
+            underWay.remove(pullKey);
             result.complete(digest);
         } catch (NamedFailureException failure) {
-            underWay.remove(flight);
+            underWay.remove(pullKey);
             result.completeExceptionally(failure);
         } catch (IOException | RuntimeException failure) {
-            underWay.remove(flight);
+            underWay.remove(pullKey);
             result.completeExceptionally(
                     new NamedFailureException("CannotPullContainerError", PullErrors.words(failure), failure));
         } catch (InterruptedException interrupted) {
-            underWay.remove(flight);
+            underWay.remove(pullKey);
             result.completeExceptionally(interrupted);
             Thread.currentThread().interrupt();
         }
     }
 
-    private @Nullable String pullPatiently(Flight flight) throws IOException, InterruptedException {
+    private @Nullable String pullPatiently(Flight pullKey) throws IOException, InterruptedException {
         slots.acquire();
         try {
             double pause = settings.firstPause().toMillis();
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return pull(flight);
+                    return pull(pullKey);
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
                             || !PullErrors.mayPass(failure)
-                            || (PullErrors.isUnreachable(failure) && flight.hasCopy())) {
+                            || (PullErrors.isUnreachable(failure) && pullKey.hasCopy())) {
                         throw failure;
                     }
                     log.atWarn()
-                            .addKeyValue("image", flight.image())
+                            .addKeyValue("image", pullKey.image())
                             .addKeyValue("attempt", attempt)
                             .addKeyValue("error", PullErrors.words(failure))
                             .log("pull failed, trying again");
@@ -284,12 +281,12 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pull(Flight flight) throws IOException, InterruptedException {
-        ImageName name = ImageName.of(flight.image());
-        InspectImageResponse before = inspect(flight.image());
-        log.atInfo().addKeyValue("image", flight.image()).log("pull begins");
+    private @Nullable String pull(Flight pullKey) throws IOException, InterruptedException {
+        ImageName name = ImageName.of(pullKey.image());
+        InspectImageResponse before = inspect(pullKey.image());
+        log.atInfo().addKeyValue("image", pullKey.image()).log("pull begins");
         PullImageCmd command = client.pullImageCmd(name.from()).withTag(name.tagOrDigest());
-        RegistryLogin login = flight.login();
+        RegistryLogin login = pullKey.login();
         if (login != null) {
             String server = login.server();
             AuthConfig auth = new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
@@ -298,22 +295,22 @@ public final class DockerImages {
                             ? auth.withIdentityToken(login.password())
                             : auth.withUsername(login.username()).withPassword(login.password()));
         }
-        try (PullProgress progress = new PullProgress(flight.image())) {
+        try (PullProgress progress = new PullProgress(pullKey.image())) {
             command.exec(progress);
             progress.await(settings.inactivity(), settings.limit());
-            return remember(flight, before, progress);
+            return remember(pullKey, before, progress);
         }
     }
 
-    private @Nullable String remember(Flight flight, @Nullable InspectImageResponse before, PullProgress progress)
+    private @Nullable String remember(Flight pullKey, @Nullable InspectImageResponse before, PullProgress progress)
             throws IOException {
-        String image = flight.image();
+        String image = pullKey.image();
         InspectImageResponse now = inspect(image);
         if (now == null) {
             throw new IOException("the image was pulled, but the engine does not have it");
         }
         memory.granted(new ImageMemory.Grant(
-                id(now), ImageName.of(image).from(), flight.access().reader()));
+                id(now), ImageName.of(image).from(), pullKey.access().reader()));
         boolean isNew = before == null || !id(now).equals(id(before));
         memory.pulled(id(now), image, isNew, System.currentTimeMillis());
         Long size = now.getSize();

@@ -11,7 +11,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Logins to registries that the operator has set, in the two forms that Amazon's agent knows.
+ * The registry logins that the operator has configured, in the two formats of Amazon's agent.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/private-auth-container-instances.html">private

@@ -34,7 +34,7 @@ final class FargateImages {
         }
     }
 
-    /** An image on the engine, by its name there. */
+    /** An image on the container engine, by its name there. */
     record Resolved(
             String image, @Nullable String digest, @Nullable ImageFallback fallback) {}
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a task may use the engine's copy of an image without pulling it.
+ * Decides whether a task may use the container engine's copy of an image without pulling it.
  *
  * @param reader names the login that the task brings
  * @param nodes the addresses of the installation's registry
@@ -36,15 +36,11 @@ record ImageAccess(String reader, Set<String> nodes) {
         var authentication = container.registryAuthentication();
         var secret = authentication == null ? null : authentication.asmAuthData();
         Arn arn = Arn.parse(task.arn());
-        return new ImageAccess(
-                secret == null
-                        ? NO_LOGIN
-                        : String.join(
-                                " ",
-                                arn == null ? task.arn() : arn.account(),
-                                secret.region(),
-                                secret.credentialsParameter()),
-                nodes);
+        if (secret == null) {
+            return new ImageAccess(NO_LOGIN, nodes);
+        }
+        String account = arn == null ? task.arn() : arn.account();
+        return new ImageAccess(String.join(" ", account, secret.region(), secret.credentialsParameter()), nodes);
     }
 
     /**
@@ -70,14 +66,16 @@ record ImageAccess(String reader, Set<String> nodes) {
                 .orElse(Use.ALLOWED);
     }
 
-    /** Podman gives local builds the registry {@code localhost}. */
     private static boolean isSame(ImageName asked, ImageName name) {
         return asked.tagOrDigest().equals(name.tagOrDigest())
-                && (asked.from().equals(name.from())
-                        || (name.registry().equals("localhost")
-                                && asked.from()
-                                        .equals(ImageName.of(name.repository()).from())
-                                && asked.registry().equals(ImageName.DOCKER_HUB)));
+                && (asked.from().equals(name.from()) || isLocalBuildOf(asked, name));
+    }
+
+    /** Podman gives local builds the registry {@code localhost}. */
+    private static boolean isLocalBuildOf(ImageName asked, ImageName name) {
+        return name.registry().equals("localhost")
+                && asked.from().equals(ImageName.of(name.repository()).from())
+                && asked.registry().equals(ImageName.DOCKER_HUB);
     }
 
     private Use useOfRepository(String repository, List<ImageMemory.Grant> grants) {

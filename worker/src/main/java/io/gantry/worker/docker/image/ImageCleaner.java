@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes images that this worker pulled and nobody needs any more. */
+/** Removes unused images that this worker pulled. */
 public final class ImageCleaner {
     private static final Logger log = LoggerFactory.getLogger(ImageCleaner.class);
 
@@ -59,7 +59,7 @@ public final class ImageCleaner {
     }
 
     private boolean remove(ImageMemory.Entry image) {
-        // By its names, so that one which somebody else gave it keeps it here.
+        // Removes it by its names, so that an image with a further tag stays.
         List<String> references = image.names().isEmpty() ? List.of(image.id()) : image.names();
         for (String reference : references) {
             try {

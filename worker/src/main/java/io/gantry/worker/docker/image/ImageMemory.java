@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Which images this worker has pulled, in this life and in earlier ones. What is lost with its file is pulled once more
- * and is never removed, and no longer counts as private.
+ * Records in a file which images this worker has pulled, across restarts. If the file is lost, those images are pulled
+ * again, are never removed, and no longer count as private.
  */
 public final class ImageMemory {
     private static final Logger log = LoggerFactory.getLogger(ImageMemory.class);
@@ -134,7 +134,7 @@ public final class ImageMemory {
         }
     }
 
-    /** Those that came with us, the one that was used longest ago first. */
+    /** The images that were new when this worker pulled them, least recently used first. */
     synchronized List<Entry> ours() {
         List<Entry> all = new ArrayList<>(byId.values());
         all.removeIf(one -> !one.ours());

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reference to an image, taken apart.
+ * A parsed image reference.
  *
  * @param registry host and port; {@code docker.io} if none is named
  * @param repository without the registry
@@ -43,7 +43,7 @@ record ImageName(
         return List.of("index.docker.io", "registry-1.docker.io").contains(host) ? DOCKER_HUB : host;
     }
 
-    /** What the engine is asked to pull, next to {@link #tagOrDigest}. */
+    /** What the container engine is asked to pull, next to {@link #tagOrDigest}. */
     String from() {
         return registry + '/' + repository;
     }

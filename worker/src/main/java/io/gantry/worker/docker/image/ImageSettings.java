@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How images come to this machine.
+ * The settings for pulling and removing images.
  *
  * @param memory the file that remembers which images were pulled; null to forget with the process
  * @param auth logins of the operator; where they know none, the user's docker configuration counts
- * @param inactivity a pull without news for so long is given up
+ * @param inactivity a pull without progress for this long is aborted
  * @param limit of a whole pull
  * @param parallel pulls of different images at a time
- * @param attempts in all, while failures look as if they could pass
+ * @param attempts in all, while the failures are retryable
  * @param firstPause before the second attempt; later ones are longer
  */
 public record ImageSettings(
@@ -45,7 +45,7 @@ public record ImageSettings(
     }
 
     /**
-     * Which images are removed when nobody needs them any more.
+     * The policy for removing unused images.
      *
      * @param interval between two rounds; zero for never
      * @param minimumAge since the image was pulled

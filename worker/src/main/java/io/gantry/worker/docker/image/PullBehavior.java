@@ -1,6 +1,6 @@
 package io.gantry.worker.docker.image;
 
-/** When an image is fetched although it may be on the machine already. */
+/** The policy for pulling an image that may be cached already. */
 public enum PullBehavior {
     /** Fetched every time; if that fails, what is here is used. */
     DEFAULT,

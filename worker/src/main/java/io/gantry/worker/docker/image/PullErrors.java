@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 
-/** What the engine says when it cannot pull, in its own words, and whether trying again may help. */
+/** Classifies the container engine's pull errors, and decides whether a retry may help. */
 public final class PullErrors {
-    // What the registry, or the lack of room, says for good.
+    // Permanent errors of the registry, and a full disk.
     private static final Pattern FINAL =
             Pattern.compile("denied|unauthorized|authentication required|no basic auth|forbidden"
                     + "|not found|manifest unknown|name unknown|does not exist"
@@ -55,7 +55,7 @@ public final class PullErrors {
 
     static boolean mayPass(Exception failure) {
         if (failure instanceof NamedFailureException) {
-            // Time-outs: whoever was silent for so long may speak the next time.
+            // Timeouts, after which a retry may succeed.
             return true;
         }
         if (failure instanceof DockerException refused

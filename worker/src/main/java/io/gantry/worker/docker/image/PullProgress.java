@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows one pull: how far it is, whether it still moves, and how it ends. */
+/** Tracks the progress, inactivity and result of one pull by the container engine. */
 final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     private static final Logger log = LoggerFactory.getLogger(PullProgress.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
@@ -93,7 +93,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 
-    /** Waits for the end and fails if it is a bad one, or if nothing was heard for too long. */
+    /** Waits for the pull; throws if it fails, times out or is inactive for too long. */
     void await(Duration inactivity, Duration limit) throws IOException, InterruptedException {
         long loggedNanos = beganNanos;
         while (true) {
@@ -122,9 +122,9 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     }
 
     private void judge() throws IOException {
-        String said = error;
-        if (said != null) {
-            throw new IOException(said);
+        String reported = error;
+        if (reported != null) {
+            throw new IOException(reported);
         }
         switch (cut) {
             case null -> {

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that the images of a registry are pulled from another one.
+ * A mirror from which the images of a registry are pulled.
  *
  * @param registry host and port
  * @param mirror host and port, and perhaps a path that precedes each repository

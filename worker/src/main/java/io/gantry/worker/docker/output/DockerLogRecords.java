@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the engine's timestamped log records and skips those up to a saved position. A position is the timestamp in
- * nanoseconds and the number of records with that timestamp.
+ * Parses the container engine's timestamped log records and skips those up to a saved position. A position is the
+ * timestamp in nanoseconds and the number of records with that timestamp.
  */
 final class DockerLogRecords {
     private static final int MAX_TIMESTAMP_LENGTH = 35;

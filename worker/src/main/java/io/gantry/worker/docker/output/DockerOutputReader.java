@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a container's output through the engine's logs endpoint. It parses the frames itself, because the client
- * library splits them and so hides where a record's timestamp is.
+ * Follows a container's output through the container engine's logs endpoint. It parses the frames itself, because the
+ * client library splits them and so hides where a record's timestamp is.
  */
 final class DockerOutputReader implements OutputReader {
     private static final Logger log = LoggerFactory.getLogger(DockerOutputReader.class);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and commands of an engine's containers. */
+/** Streams the logs of containers and executes commands in them, through the container engine. */
 public final class DockerStreams implements ContainerStreams {
     private static final Logger log = LoggerFactory.getLogger(DockerStreams.class);
     private static final int PART_BYTES = 32 << 10;
@@ -59,7 +59,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     @Override
-    public void logs(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException, InterruptedException {
+    public void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException {
         InspectContainerResponse container;
         try {
             container = client.inspectContainerCmd(runtimeId).exec();
@@ -68,24 +68,24 @@ public final class DockerStreams implements ContainerStreams {
         }
         if (LogFrames.usesLocalDriver(container)
                 && !Boolean.TRUE.equals(container.getConfig().getTty())) {
-            copyLines(container, ask, other);
+            copyLines(container, request, other);
         } else {
-            copyLog(runtimeId, ask, other);
+            copyLog(runtimeId, request, other);
         }
     }
 
     /** Joins the parts of long lines, each of which has a timestamp. */
-    private static void copyLines(InspectContainerResponse container, LogsAsk ask, OtherEnd other)
+    private static void copyLines(InspectContainerResponse container, LogsAsk request, OtherEnd other)
             throws IOException, InterruptedException {
         String path = "/containers/%s/logs?stdout=1&stderr=1&timestamps=1&follow=%b&tail=%s&since=%s"
                 .formatted(
                         container.getId(),
-                        ask.follow(),
-                        Objects.toString(ask.tail(), "all"),
-                        Objects.toString(ask.sinceSeconds(), "0"));
+                        request.follow(),
+                        Objects.toString(request.tail(), "all"),
+                        Objects.toString(request.sinceSeconds(), "0"));
         Set<Output> unfinished = EnumSet.noneOf(Output.class);
         LogFrames.Sink sink = (output, record) -> {
-            boolean stamped = !unfinished.remove(output) && ask.timestamps();
+            boolean stamped = !unfinished.remove(output) && request.timestamps();
             if (!record.endsWith("\n")) {
                 unfinished.add(output);
             }
@@ -106,17 +106,17 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    private void copyLog(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException, InterruptedException {
+    private void copyLog(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException {
         LogContainerCmd command = client.logContainerCmd(runtimeId)
                 .withStdOut(true)
                 .withStdErr(true)
-                .withFollowStream(ask.follow())
-                .withTimestamps(ask.timestamps());
-        Integer tail = ask.tail();
+                .withFollowStream(request.follow())
+                .withTimestamps(request.timestamps());
+        Integer tail = request.tail();
         if (tail != null) {
             command.withTail(tail);
         }
-        Long since = ask.sinceSeconds();
+        Long since = request.sinceSeconds();
         if (since != null) {
             command.withSince((int) Math.min(Integer.MAX_VALUE, since));
         }
@@ -187,28 +187,28 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException {
         String execId;
         try {
             execId = client.execCreateCmd(runtimeId)
                     .withAttachStdin(true)
                     .withAttachStdout(true)
                     .withAttachStderr(true)
-                    .withTty(ask.tty())
-                    .withCmd(ask.command().toArray(String[]::new))
+                    .withTty(request.tty())
+                    .withCmd(request.command().toArray(String[]::new))
                     .exec()
                     .getId();
         } catch (DockerException refused) {
             throw refused(refused);
         }
-        try (EngineSocket socket = EngineSocket.start(DockerConnection.settings(), execId, ask.tty())) {
-            if (ask.tty()) {
-                resize(execId, ask.columns(), ask.rows());
+        try (EngineSocket socket = EngineSocket.start(DockerConnection.settings(), execId, request.tty())) {
+            if (request.tty()) {
+                resize(execId, request.columns(), request.rows());
                 other.onResize((columns, rows) -> resize(execId, columns, rows));
             }
             Thread.startVirtualThread(() -> type(other, socket));
             other.onLeft(() -> leave(execId, runtimeId, socket));
-            copy(socket.output(), ask.tty(), other);
+            copy(socket.output(), request.tty(), other);
             return exitCode(execId);
         } catch (DockerException refused) {
             throw refused(refused);
@@ -303,7 +303,7 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    /** The engine leaves a command alone whose caller is gone; nobody could ever reach it again. */
+    /** Terminates a command whose caller has disconnected; the engine would leave it running, unreachable. */
     private void hangUp(String execId, String containerId) {
         try {
             Long pid = processOf(execId);

@@ -8,9 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Ends a process of a container and what it has started, as a terminal that hangs up does: by HUP, and by KILL if it
- * does not go. Engines give each command a session of its own. It works where the engine's processes are this
- * machine's; elsewhere it does nothing.
+ * Terminates an exec command and its children as a terminal hangup does: SIGHUP, then SIGKILL. Container engines give
+ * each command its own session. It does nothing unless the container engine's processes are on this machine.
  */
 final class HangUp {
     private static final Duration GRACE = Duration.ofSeconds(3);

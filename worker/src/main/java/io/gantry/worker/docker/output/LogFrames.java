@@ -10,7 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the timestamped records that the engine sends for a container without a terminal. */
+/** Reads the timestamped records that the container engine sends for a container without a terminal. */
 public final class LogFrames {
     /** Includes the space after it. */
     static final int TIMESTAMP_BYTES = 31;

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * Repairs the files of Docker's local driver, as {@link TornLogs} does those of json-file. A record is a Protobuf
- * message between two copies of its length. Eight zeros are an empty record, which the engine skips, so zeros replace
- * the damage. Up to seven bytes are left over, and lengthen the first varint of the next record.
+ * message between two copies of its length. Eight zeros are an empty record, which the container engine skips, so zeros
+ * replace the damage. Up to seven bytes are left over, and lengthen the first varint of the next record.
  */
 public final class TornLocalLogs {
     private static final int EMPTY_RECORD_BYTES = 2 * Integer.BYTES;

@@ -16,9 +16,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 
 /**
- * Repairs the files of Docker's json-file driver after a power cut or a full disk. The engine stops reading at the
- * first damaged byte, but skips spaces, so those replace the damage. No file changes its length, which makes this safe
- * while the engine appends.
+ * Repairs the files of Docker's json-file driver after a power cut or a full disk. The container engine stops reading
+ * at the first damaged byte, but skips spaces, so those replace the damage. No file changes its length, which makes
+ * this safe while the engine appends.
  */
 final class TornLogs {
     private static final String RECORD_START = "{\"log\":";

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells what containers use: as the kernel says, or else the engine, asked for all at once. */
+/** Reads the resource usage of containers from the kernel or else, concurrently, from the container engine. */
 public final class DockerStats {
     private static final Logger log = LoggerFactory.getLogger(DockerStats.class);
     private static final long LIMIT_SECONDS = 5;

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the engine's statistics. */
+/** Reads the container engine's statistics. */
 final class DockerUsage {
 
     private DockerUsage() {}

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what a container uses from the kernel's own files, of version 1 or 2 of control groups, which costs a fraction
- * of asking the engine. That needs the machine's own processes in sight.
+ * Reads a container's usage from the files of cgroup v1 or v2, which costs a fraction of asking the container engine.
+ * It needs the machine's PID namespace.
  */
 public final class KernelUsage {
     private static final Logger log = LoggerFactory.getLogger(KernelUsage.class);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The engine's statistics with all that it wrote, also what the library has no members for. */
+/** Renders the container engine's statistics as JSON, including fields that the library does not model. */
 public final class RawStatistics {
     /** The engine's own order; the library forgets it. */
     private static final List<String> ORDER = List.of(

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A container as task metadata shows it; the members come in the agent's order. */
+/** Renders a container's task metadata, with the fields in the order of Amazon's agent. */
 public final class ContainerDocument {
     private static final int LEAST_SHARES = 2;
     private final String cluster;
@@ -175,7 +175,7 @@ public final class ContainerDocument {
         putIfPresent(health, "output", container.healthOutput());
     }
 
-    /** What the definition says; the engine's own choice is not shown. */
+    /** What the definition says; the container engine's own choice is not shown. */
     private static void log(ObjectNode node, AcsContainer spec) {
         AcsContainer.DockerConfig config = spec.dockerConfig();
         String host = config == null ? null : config.hostConfig();

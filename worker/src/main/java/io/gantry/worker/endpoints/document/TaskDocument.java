@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A task as task metadata shows it; the members come in the agent's order. */
+/** Renders a task's metadata, with the fields in the order of Amazon's agent. */
 public final class TaskDocument {
     private final String cluster;
     private final String zone;
@@ -26,7 +26,7 @@ public final class TaskDocument {
     /**
      * Tags that were asked for.
      *
-     * @param task null if nobody asked, or nobody could tell
+     * @param task null if not requested or not available
      * @param instance likewise
      * @param errors what went wrong, in the members that the agent has for it
      */

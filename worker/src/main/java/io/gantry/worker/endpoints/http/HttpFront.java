@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** HTTP around a function that may block. */
+/** Serves HTTP with a handler that may block. */
 public final class HttpFront {
     private static final Logger log = LoggerFactory.getLogger(HttpFront.class);
     private static final int TIMEOUT_SECONDS = 5;
@@ -93,19 +93,7 @@ public final class HttpFront {
     private void received(HttpServerRequest request) {
         if (relay != null && limit != null && ApiRelay.accepts(request) && relayEnabled.getAsBoolean()) {
             limit.relays(request.connection());
-            // Vert.x has no idle timeout for a single connection.
-            ((ConnectionBase) request.connection())
-                    .channel()
-                    .pipeline()
-                    .replace(
-                            IdleStateHandler.class,
-                            "idle",
-                            new IdleStateHandler(
-                                    0,
-                                    0,
-                                    String.valueOf(request.path()).endsWith("/invocations")
-                                            ? FunctionCalls.MAX_SILENT_SECONDS
-                                            : ApiRelay.IDLE_SECONDS));
+            setRelayIdleTimeout(request);
             relay.relay(request);
             return;
         }
@@ -138,6 +126,16 @@ public final class HttpFront {
             });
         });
         request.exceptionHandler(_ -> vertx.cancelTimer(timer));
+    }
+
+    /** Replaces the channel's handler, as Vert.x has no idle timeout for a single connection. */
+    private static void setRelayIdleTimeout(HttpServerRequest request) {
+        boolean invocation = String.valueOf(request.path()).endsWith("/invocations");
+        int idleSeconds = invocation ? FunctionCalls.MAX_SILENT_SECONDS : ApiRelay.IDLE_SECONDS;
+        ((ConnectionBase) request.connection())
+                .channel()
+                .pipeline()
+                .replace(IdleStateHandler.class, "idle", new IdleStateHandler(0, 0, idleSeconds));
     }
 
     private static Request complete(HttpServerRequest request, String client, String body, boolean forwarded) {

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** How often each client may ask: as with Amazon's agent 40 times a second, and 60 times at once. */
+/** Limits each client as Amazon's agent does: 40 requests a second, with a burst of 60. */
 public final class RateLimit {
     static final int PER_SECOND = 40;
     static final int BURST = 60;

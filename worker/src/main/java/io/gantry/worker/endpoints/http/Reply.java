@@ -4,9 +4,9 @@ import io.gantry.common.acs.AcsJson;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What is answered.
+ * An HTTP response of the task endpoints.
  *
- * @param stranger whether the id in the request is not one of this worker's
+ * @param unknownId whether the id in the request is not one of this worker's
  */
 public record Reply(int status, String contentType, String body, boolean stranger) {
     private static final String JSON = "application/json";

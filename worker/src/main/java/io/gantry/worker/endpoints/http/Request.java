@@ -3,12 +3,12 @@ package io.gantry.worker.endpoints.http;
 import java.util.Map;
 
 /**
- * What somebody asks.
+ * An HTTP request to the task endpoints.
  *
  * @param path without the query
  * @param query as sent, without the question mark; may be empty
  * @param parameters of the query, decoded
- * @param client the address of whoever asks
+ * @param client the caller's address
  * @param forwarded whether another worker of this machine passes it on
  */
 public record Request(

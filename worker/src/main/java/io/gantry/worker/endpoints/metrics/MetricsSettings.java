@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a worker serves Prometheus.
+ * The address at which a worker serves Prometheus.
  *
  * @param token the bearer token that callers must send; empty for none
  */
