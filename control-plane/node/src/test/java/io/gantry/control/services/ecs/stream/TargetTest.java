@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.admin.World;
+import io.gantry.control.services.ecs.World;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
