@@ -55,19 +55,7 @@ final class FunctionBench implements Callable<Integer> {
                     "RequestId");
             for (int run = 0; run <= Math.max(1, options.runs()); run++) {
                 String name = "f" + run;
-                client.lambda(
-                        "",
-                        JsonObject.of(
-                                "FunctionName",
-                                name,
-                                "Role",
-                                role,
-                                "Runtime",
-                                "nodejs24.x",
-                                "Handler",
-                                "index.handler",
-                                "Code",
-                                JsonObject.of("ZipFile", zip())));
+                createFunction(client, role, name);
                 ours.add(measure(System.nanoTime(), () -> client.lambda('/' + name + "/invocations", JsonObject.of())));
                 theirs.add(plain(scratch, image));
             }
@@ -82,6 +70,23 @@ final class FunctionBench implements Callable<Integer> {
                         theirs.stream().skip(1).map(run -> run.get(i)).toList()));
         report.end();
         return 0;
+    }
+
+    private static void createFunction(AwsClient client, String role, String name)
+            throws IOException, InterruptedException {
+        client.lambda(
+                "",
+                JsonObject.of(
+                        "FunctionName",
+                        name,
+                        "Role",
+                        role,
+                        "Runtime",
+                        "nodejs24.x",
+                        "Handler",
+                        "index.handler",
+                        "Code",
+                        JsonObject.of("ZipFile", zip())));
     }
 
     private static String zip() throws IOException {

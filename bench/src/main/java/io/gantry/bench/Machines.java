@@ -186,18 +186,16 @@ final class Machines implements AutoCloseable {
 
     private static ApiRequest runs(String task) {
         String container = UUID.randomUUID().toString().replace("-", "");
+        var main = new JsonObject()
+                .put("containerName", "main")
+                .put("runtimeId", container + container)
+                .put("status", AcsTask.RUNNING);
         return new ApiRequest(
                 "SubmitTaskStateChange",
                 new JsonObject()
                         .put("task", task)
                         .put("status", AcsTask.RUNNING)
-                        .put(
-                                "containers",
-                                new JsonArray()
-                                        .add(new JsonObject()
-                                                .put("containerName", "main")
-                                                .put("runtimeId", container + container)
-                                                .put("status", AcsTask.RUNNING))));
+                        .put("containers", new JsonArray().add(main)));
     }
 
     @Override

@@ -83,34 +83,26 @@ final class QueueBench implements Callable<Integer> {
 
     /** Returns how many were deleted. */
     private static int pass(AwsClient client, String url, int batch) throws IOException, InterruptedException {
-        client.sqs(
-                "SendMessageBatch",
-                JsonObject.of(
-                        "QueueUrl",
-                        url,
-                        "Entries",
-                        IntStream.range(0, batch)
-                                .mapToObj(i -> JsonObject.of("Id", "m" + i, "MessageBody", "x".repeat(1_024)))
-                                .toList()));
+        List<JsonObject> entries = IntStream.range(0, batch)
+                .mapToObj(i -> JsonObject.of("Id", "m" + i, "MessageBody", "x".repeat(1_024)))
+                .toList();
+        client.sqs("SendMessageBatch", JsonObject.of("QueueUrl", url, "Entries", entries));
         JsonArray messages = client.sqs("ReceiveMessage", JsonObject.of("QueueUrl", url, "MaxNumberOfMessages", batch))
                 .getJsonArray("Messages", JsonArray.of());
-        return messages.isEmpty()
-                ? 0
-                : client.sqs(
-                                "DeleteMessageBatch",
-                                JsonObject.of(
-                                        "QueueUrl",
-                                        url,
-                                        "Entries",
-                                        IntStream.range(0, messages.size())
-                                                .mapToObj(i -> JsonObject.of(
-                                                        "Id",
-                                                        "m" + i,
-                                                        "ReceiptHandle",
-                                                        messages.getJsonObject(i)
-                                                                .getString("ReceiptHandle")))
-                                                .toList()))
-                        .getJsonArray("Successful")
-                        .size();
+        return messages.isEmpty() ? 0 : deleteBatch(client, url, messages);
+    }
+
+    private static int deleteBatch(AwsClient client, String url, JsonArray messages)
+            throws IOException, InterruptedException {
+        List<JsonObject> receipts = IntStream.range(0, messages.size())
+                .mapToObj(i -> JsonObject.of(
+                        "Id",
+                        "m" + i,
+                        "ReceiptHandle",
+                        messages.getJsonObject(i).getString("ReceiptHandle")))
+                .toList();
+        return client.sqs("DeleteMessageBatch", JsonObject.of("QueueUrl", url, "Entries", receipts))
+                .getJsonArray("Successful")
+                .size();
     }
 }

@@ -168,18 +168,9 @@ final class RegistryBench implements Callable<Integer> {
         }
         JsonObject config = renameToDigest(
                 Files.writeString(file, "{\"architecture\": \"amd64\", \"os\": \"linux\"}"), "config.v1+json");
-        Files.writeString(
-                directory.resolve("manifest.json"),
-                JsonObject.of(
-                                "schemaVersion",
-                                2,
-                                "mediaType",
-                                OCI + "manifest.v1+json",
-                                "config",
-                                config,
-                                "layers",
-                                layers)
-                        .encode());
+        JsonObject manifest = JsonObject.of(
+                "schemaVersion", 2, "mediaType", OCI + "manifest.v1+json", "config", config, "layers", layers);
+        Files.writeString(directory.resolve("manifest.json"), manifest.encode());
         return directory;
     }
 

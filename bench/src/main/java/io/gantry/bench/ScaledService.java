@@ -70,29 +70,21 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
 
     private static void createService(Api api, String name, List<String> subnets, String firewall, String group)
             throws IOException, InterruptedException {
-        new Tasks(api)
-                .register(
-                        name,
-                        "awsvpc",
-                        JsonObject.of(
-                                "image",
-                                "gantry-sample:latest",
-                                "command",
-                                List.of("/bin/busybox", "sh", "-c", SCRIPT),
-                                "portMappings",
-                                List.of(Map.of("containerPort", 8080))));
+        JsonObject container = JsonObject.of(
+                "image",
+                "gantry-sample:latest",
+                "command",
+                List.of("/bin/busybox", "sh", "-c", SCRIPT),
+                "portMappings",
+                List.of(Map.of("containerPort", 8080)));
+        new Tasks(api).register(name, "awsvpc", container);
+        var network = Map.of("awsvpcConfiguration", Map.of("subnets", subnets, "securityGroups", List.of(firewall)));
+        var loadBalancers = List.of(Map.of("targetGroupArn", group, "containerName", "main", "containerPort", 8080));
         api.ask(new ApiRequest(
                 "CreateService",
                 JsonObject.of("serviceName", name, "taskDefinition", name, "desiredCount", 1)
-                        .put(
-                                "networkConfiguration",
-                                Map.of(
-                                        "awsvpcConfiguration",
-                                        Map.of("subnets", subnets, "securityGroups", List.of(firewall))))
-                        .put(
-                                "loadBalancers",
-                                List.of(Map.of(
-                                        "targetGroupArn", group, "containerName", "main", "containerPort", 8080)))));
+                        .put("networkConfiguration", network)
+                        .put("loadBalancers", loadBalancers)));
     }
 
     private static void addPolicy(AwsClient client, String name, String timing, String label)
@@ -110,23 +102,14 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
                         .put("MinCapacity", 1)
                         .put("MaxCapacity", 8)
                         .put("Tags", Map.of("gantry:scaling-timing", timing)));
+        Map<String, String> metric = Map.of("PredefinedMetricType", "ALBRequestCountPerTarget", "ResourceLabel", label);
+        Map<String, Object> tracking =
+                Map.of("TargetValue", 180, "ScaleOutCooldown", 10, "PredefinedMetricSpecification", metric);
         client.scaling(
                 "PutScalingPolicy",
                 target.put("PolicyName", "requests")
                         .put("PolicyType", "TargetTrackingScaling")
-                        .put(
-                                "TargetTrackingScalingPolicyConfiguration",
-                                Map.of(
-                                        "TargetValue",
-                                        180,
-                                        "ScaleOutCooldown",
-                                        10,
-                                        "PredefinedMetricSpecification",
-                                        Map.of(
-                                                "PredefinedMetricType",
-                                                "ALBRequestCountPerTarget",
-                                                "ResourceLabel",
-                                                label))));
+                        .put("TargetTrackingScalingPolicyConfiguration", tracking));
     }
 
     int desired() throws IOException {

@@ -203,16 +203,20 @@ public sealed interface TcsMessage {
                     null,
                     null,
                     containerMetrics.stream()
-                            .map(each -> new ContainerMetric(
-                                    null,
-                                    each.containerName(),
-                                    each.cpuStatsSet(),
-                                    each.memoryStatsSet(),
-                                    null,
-                                    null,
-                                    each.restartStatsSet()))
+                            .map(TaskMetric::withoutContainerDetails)
                             .toList(),
                     null);
+        }
+
+        private static ContainerMetric withoutContainerDetails(ContainerMetric container) {
+            return new ContainerMetric(
+                    null,
+                    container.containerName(),
+                    container.cpuStatsSet(),
+                    container.memoryStatsSet(),
+                    null,
+                    null,
+                    container.restartStatsSet());
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
  * The decoded body of a request to S3. Reading its end verifies the length, the hashes and the checksum that the
@@ -82,18 +83,22 @@ public final class S3Payload extends BulkInputStream {
         compute(S3Checksum.SHA256);
         validations.add(() -> {
             if (!Arrays.equals(results.get(S3Checksum.SHA256), HexFormat.of().parseHex(hex))) {
-                throw S3Errors.with(
-                        S3Errors.of(
-                                400,
-                                "XAmzContentSHA256Mismatch",
-                                "The provided 'x-amz-content-sha256' header does not match what was computed."),
-                        Map.of(
-                                "ClientComputedContentSHA256",
-                                hex,
-                                "S3ComputedContentSHA256",
-                                HexFormat.of().formatHex(results.get(S3Checksum.SHA256))));
+                throw sha256Mismatch(hex);
             }
         });
+    }
+
+    private AwsServiceException sha256Mismatch(String hex) {
+        return S3Errors.with(
+                S3Errors.of(
+                        400,
+                        "XAmzContentSHA256Mismatch",
+                        "The provided 'x-amz-content-sha256' header does not match what was computed."),
+                Map.of(
+                        "ClientComputedContentSHA256",
+                        hex,
+                        "S3ComputedContentSHA256",
+                        HexFormat.of().formatHex(results.get(S3Checksum.SHA256))));
     }
 
     private void expectLength(@Nullable String text) {
@@ -139,18 +144,19 @@ public final class S3Payload extends BulkInputStream {
                 throw S3Errors.invalidRequest("Value for " + algorithm.header() + " is missing or invalid.");
             }
             if (!Arrays.equals(expected, results.get(algorithm))) {
-                throw S3Errors.with(
-                        S3Errors.of(
-                                400,
-                                "BadDigest",
-                                "The " + label + " you specified did not match the calculated checksum."),
-                        Map.of(
-                                "ExpectedDigest",
-                                Base64.getEncoder().encodeToString(expected),
-                                "CalculatedDigest",
-                                checksum(algorithm)));
+                throw badDigest(algorithm, label, expected);
             }
         });
+    }
+
+    private AwsServiceException badDigest(S3Checksum algorithm, String label, byte[] expected) {
+        return S3Errors.with(
+                S3Errors.of(400, "BadDigest", "The " + label + " you specified did not match the calculated checksum."),
+                Map.of(
+                        "ExpectedDigest",
+                        Base64.getEncoder().encodeToString(expected),
+                        "CalculatedDigest",
+                        checksum(algorithm)));
     }
 
     /** The algorithm of the checksum that the client sends, if any. */

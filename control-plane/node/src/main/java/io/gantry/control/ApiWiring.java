@@ -2,6 +2,7 @@ package io.gantry.control;
 
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.Gate;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.admin.OperatorAccess;
 import io.gantry.control.admin.Peer;
@@ -139,18 +140,22 @@ final class ApiWiring {
         return new Dispatcher(
                 authentication,
                 Modules.authorization(node.context, catalog),
-                Throttle.of(
-                                config.throttling(),
-                                ecs.actionClasses(),
-                                caller -> Callers.realm(raft.state(), caller),
-                                node.clock,
-                                node.context.loops().patrol(),
-                                node.live,
-                                config.node())
+                throttle(ecs)
                         .then(new FaultGate(
                                 raft, node.commands, node.clock, node.context.random(), ecs.agentOperations())),
                 catalog.apis(),
                 observer());
+    }
+
+    private Gate throttle(EcsApi ecs) {
+        return Throttle.of(
+                config.throttling(),
+                ecs.actionClasses(),
+                caller -> Callers.realm(raft.state(), caller),
+                node.clock,
+                node.context.loops().patrol(),
+                node.live,
+                config.node());
     }
 
     private OperatorApi operators() throws IOException {

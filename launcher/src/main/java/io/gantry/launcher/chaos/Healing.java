@@ -47,19 +47,21 @@ public final class Healing {
     /** The active faults as {@code --json} lists them. */
     public static List<?> toJson(Layout layout) {
         return new FaultJournal(layout)
-                .active().stream()
-                        .map(fault -> Map.of(
-                                "kind",
-                                fault.kind().word(),
-                                "description",
-                                fault.text(),
-                                "processes",
-                                fault.members(),
-                                "startedAt",
-                                Instant.ofEpochMilli(fault.sinceMillis()),
-                                "endsAt",
-                                Instant.ofEpochMilli(fault.sinceMillis() + fault.forMillis())))
-                        .toList();
+                .active().stream().map(Healing::faultToJson).toList();
+    }
+
+    private static Map<String, Object> faultToJson(ActiveFault fault) {
+        return Map.of(
+                "kind",
+                fault.kind().word(),
+                "description",
+                fault.text(),
+                "processes",
+                fault.members(),
+                "startedAt",
+                Instant.ofEpochMilli(fault.sinceMillis()),
+                "endsAt",
+                Instant.ofEpochMilli(fault.sinceMillis() + fault.forMillis()));
     }
 
     /** The active faults; empty where there are none. */

@@ -80,30 +80,22 @@ final class OfflineNode implements AutoCloseable {
                 MachineProvider.NONE);
         var installation =
                 new InstallationIdentity(region, ACCOUNT, new InstallationIdentity.AccessKey("check", "check"));
-        catalog = new ApiCatalog(NodeLogic.start(
-                        context,
-                        clock,
-                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
-                        new NodeLogic.Choices(
-                                () -> installation,
-                                Policy.DEFAULT,
-                                ecs,
-                                DocumentFetcher.OFFLINE,
-                                tls,
-                                null,
-                                Timing.FAST,
-                                List.of(),
-                                EngineSettings.DEFAULT))
-                .modules());
-        context.calls()
-                .bind(
-                        new Dispatcher(
-                                Authentication.none(),
-                                Modules.authorization(context, catalog),
-                                catalog.apis(),
-                                (_, _, _, _) -> {}),
-                        Thread::startVirtualThread,
-                        (_, _, _, _) -> new CompletableFuture<>());
+        var choices = new NodeLogic.Choices(
+                () -> installation,
+                Policy.DEFAULT,
+                ecs,
+                DocumentFetcher.OFFLINE,
+                tls,
+                null,
+                Timing.FAST,
+                List.of(),
+                EngineSettings.DEFAULT);
+        catalog = new ApiCatalog(
+                NodeLogic.start(context, clock, () -> CompletableFuture.completedFuture(Release.OWN.level()), choices)
+                        .modules());
+        var dispatcher = new Dispatcher(
+                Authentication.none(), Modules.authorization(context, catalog), catalog.apis(), (_, _, _, _) -> {});
+        context.calls().bind(dispatcher, Thread::startVirtualThread, (_, _, _, _) -> new CompletableFuture<>());
         identity = new Identity("check", region, "", null, KeyOwner.root(ACCOUNT));
         Check.present(
                 Patience.await(

@@ -71,12 +71,8 @@ final class PlanRun {
         switch (type.replace("aws_default_", "aws_").replace("aws_alb", "aws_lb")) {
             case "aws_network_acl" ->
                 Stream.of("ingress", "egress")
-                        .forEach(direction -> blocks(values, direction)
-                                .forEach(entry -> call(
-                                        "ec2:CreateNetworkAclEntry",
-                                        entry.put("egress", direction.equals("egress"))
-                                                .putNull("network_acl_id"),
-                                        resource)));
+                        .forEach(direction ->
+                                blocks(values, direction).forEach(entry -> checkAclEntry(resource, direction, entry)));
             case "aws_route_table" ->
                 blocks(values, "route")
                         .forEach(route -> call("ec2:CreateRoute", route.putNull("route_table_id"), resource));
@@ -103,16 +99,25 @@ final class PlanRun {
             case "aws_lambda_function" -> reject(values, resource, "file_system_config");
             case "aws_sqs_queue" ->
                 values.putObject("attributes")
-                        .put(
-                                "KmsMasterKeyId",
-                                values.has("kms_master_key_id")
-                                        ? values.path("kms_master_key_id").asString("unknown")
-                                        : "")
+                        .put("KmsMasterKeyId", kmsKeyId(values))
                         .put("FifoQueue", Boolean.toString(values.has("fifo_queue")));
             case "aws_db_option_group" -> reject(values, resource, "option");
             default -> {}
         }
         call(operation, values, resource);
+    }
+
+    private void checkAclEntry(Finding.Resource resource, String direction, ObjectNode entry) {
+        call(
+                "ec2:CreateNetworkAclEntry",
+                entry.put("egress", direction.equals("egress")).putNull("network_acl_id"),
+                resource);
+    }
+
+    private static String kmsKeyId(ObjectNode values) {
+        return values.has("kms_master_key_id")
+                ? values.path("kms_master_key_id").asString("unknown")
+                : "";
     }
 
     /** Leaves out what refers to other resources, so that the node validates the rest. */
@@ -124,18 +129,19 @@ final class PlanRun {
                         || values.path(name).isNull())
                 .toList());
         String name = "server" + ++servers;
-        values.put(
-                        values.has("cluster_id")
-                                ? "cache_cluster_id"
-                                : values.has("node_type")
-                                        ? "replication_group_id"
-                                        : values.has("instance_class")
-                                                ? "db_instance_identifier"
-                                                : "db_cluster_identifier",
-                        name)
-                .put("manage_master_user_password", true);
+        values.put(identifierArgument(values), name).put("manage_master_user_password", true);
         Map.of("username", "master", "allocated_storage", "20")
                 .forEach((argument, value) -> values.putIfAbsent(argument, values.stringNode(value)));
+    }
+
+    private static String identifierArgument(ObjectNode values) {
+        if (values.has("cluster_id")) {
+            return "cache_cluster_id";
+        }
+        if (values.has("node_type")) {
+            return "replication_group_id";
+        }
+        return values.has("instance_class") ? "db_instance_identifier" : "db_cluster_identifier";
     }
 
     private static void reject(ObjectNode values, Finding.Resource resource, String... arguments) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.AvailabilityZone;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateListenerRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerRequest;
@@ -86,12 +87,7 @@ final class BalancerReader {
                 Struct.of(group, CreateTargetGroupRequest.builder())
                         .with("Name", group.targetGroupName())
                         .link("VpcId", network::vpc)
-                        .with(
-                                "Attributes",
-                                changed(
-                                        elb.describeTargetGroupAttributes(r -> r.targetGroupArn(arn))
-                                                .attributes(),
-                                        Attributes.withDefaults(Attributes.of(group), Map.of())))
+                        .with("Attributes", changedAttributes(group, arn))
                         .with("Tags", tags(arn)));
         suffixes.put(arn.substring(arn.lastIndexOf(':') + 1), resource.reference(Attribute.TARGET_GROUP_SUFFIX));
         for (String balancer : group.loadBalancerArns()) {
@@ -103,26 +99,21 @@ final class BalancerReader {
         }
     }
 
+    private Map<String, String> changedAttributes(TargetGroup group, String arn) {
+        return changed(
+                elb.describeTargetGroupAttributes(r -> r.targetGroupArn(arn)).attributes(),
+                Attributes.withDefaults(Attributes.of(group), Map.of()));
+    }
+
     private void read(LoadBalancer balancer) {
         String arn = balancer.loadBalancerArn();
-        List<Struct> mappings = balancer.availabilityZones().stream()
-                .map(zone -> (zone.loadBalancerAddresses().isEmpty()
-                                ? Struct.EMPTY
-                                : Struct.of(zone.loadBalancerAddresses().getFirst()))
-                        .only("AllocationId", "PrivateIPv4Address")
-                        .link("AllocationId", network::address)
-                        .with("SubnetId", network.subnet(zone.subnetId())))
-                .toList();
+        List<Struct> mappings =
+                balancer.availabilityZones().stream().map(this::subnetMapping).toList();
         Struct properties = Struct.of(balancer, CreateLoadBalancerRequest.builder())
                 .with("Name", balancer.loadBalancerName())
                 .link("SecurityGroups", network::group)
                 .with("SubnetMappings", mappings)
-                .with(
-                        "Attributes",
-                        changed(
-                                elb.describeLoadBalancerAttributes(r -> r.loadBalancerArn(arn))
-                                        .attributes(),
-                                Attributes.withDefaults(Attributes.of(balancer), Map.of())))
+                .with("Attributes", changedAttributes(balancer, arn))
                 .with("Tags", tags(arn));
         if (mappings.stream().allMatch(mapping -> mapping.members().size() == 1)) {
             properties = properties
@@ -135,6 +126,21 @@ final class BalancerReader {
         elb.describeListenersPaginator(r -> r.loadBalancerArn(arn))
                 .listeners()
                 .forEach(listener -> read(listener, resource, balancer));
+    }
+
+    private Struct subnetMapping(AvailabilityZone zone) {
+        return (zone.loadBalancerAddresses().isEmpty()
+                        ? Struct.EMPTY
+                        : Struct.of(zone.loadBalancerAddresses().getFirst()))
+                .only("AllocationId", "PrivateIPv4Address")
+                .link("AllocationId", network::address)
+                .with("SubnetId", network.subnet(zone.subnetId()));
+    }
+
+    private Map<String, String> changedAttributes(LoadBalancer balancer, String arn) {
+        return changed(
+                elb.describeLoadBalancerAttributes(r -> r.loadBalancerArn(arn)).attributes(),
+                Attributes.withDefaults(Attributes.of(balancer), Map.of()));
     }
 
     private void read(Listener listener, Resource owner, LoadBalancer balancer) {
@@ -153,12 +159,7 @@ final class BalancerReader {
                                 Struct.class,
                                 mutual -> "off".equals(mutual.get("Mode")) ? null : mutual)
                         .change("DefaultActions", Struct.class, this::action)
-                        .with(
-                                "Attributes",
-                                changed(
-                                        elb.describeListenerAttributes(r -> r.listenerArn(arn))
-                                                .attributes(),
-                                        Attributes.withDefaults(Attributes.of(listener), Map.of())))
+                        .with("Attributes", changedAttributes(listener, arn))
                         .with("Tags", tags(arn)));
         route(listener.defaultActions(), resource);
         Expression self = resource.reference(Attribute.PRIMARY_ARN);
@@ -181,20 +182,28 @@ final class BalancerReader {
         }
         for (Rule rule : elb.describeRulesPaginator(r -> r.listenerArn(arn)).rules()) {
             if (!rule.isDefault()) {
-                route(
-                        rule.actions(),
-                        graph.add(
-                                Kind.RULE,
-                                label + " priority " + rule.priority(),
-                                rule.ruleArn(),
-                                Struct.of(rule, CreateRuleRequest.builder())
-                                        .with("ListenerArn", self)
-                                        .link("Priority", Integer::valueOf)
-                                        .change("Conditions", Struct.class, BalancerReader::condition)
-                                        .change("Actions", Struct.class, this::action)
-                                        .with("Tags", tags(rule.ruleArn()))));
+                route(rule.actions(), addRule(label, self, rule));
             }
         }
+    }
+
+    private Map<String, String> changedAttributes(Listener listener, String arn) {
+        return changed(
+                elb.describeListenerAttributes(r -> r.listenerArn(arn)).attributes(),
+                Attributes.withDefaults(Attributes.of(listener), Map.of()));
+    }
+
+    private Resource addRule(String listenerLabel, Expression listenerArn, Rule rule) {
+        return graph.add(
+                Kind.RULE,
+                listenerLabel + " priority " + rule.priority(),
+                rule.ruleArn(),
+                Struct.of(rule, CreateRuleRequest.builder())
+                        .with("ListenerArn", listenerArn)
+                        .link("Priority", Integer::valueOf)
+                        .change("Conditions", Struct.class, BalancerReader::condition)
+                        .change("Actions", Struct.class, this::action)
+                        .with("Tags", tags(rule.ruleArn())));
     }
 
     /** A description repeats the values of a condition's configuration; a request may not. */

@@ -47,34 +47,14 @@ final class CloudFormationProperties {
         return switch (resource.kind()) {
             case SECURITY_GROUP ->
                 all.move("Description > GroupDescription").with("SecurityGroupEgress", egress(resource));
-            case INGRESS ->
-                untagged(resource)
-                        .move(
-                                "CidrIpv4 > CidrIp",
-                                "ReferencedGroupInfo > SourceSecurityGroupId",
-                                "PrefixListId > SourcePrefixListId");
-            case EGRESS, GROUP_EGRESS ->
-                untagged(resource)
-                        .move(
-                                "CidrIpv4 > CidrIp",
-                                "ReferencedGroupInfo > DestinationSecurityGroupId",
-                                "PrefixListId > DestinationPrefixListId");
+            case INGRESS -> ingressRule(resource);
+            case EGRESS, GROUP_EGRESS -> egressRule(resource);
             case BALANCER -> all.move("Attributes > LoadBalancerAttributes");
             case TARGET_GROUP -> all.move("Attributes > TargetGroupAttributes");
             case LISTENER -> all.move("Attributes > ListenerAttributes");
             case LISTENER_CERTIFICATE ->
                 all.only("ListenerArn").with("Certificates", List.of(all.only("CertificateArn")));
-            case ROLE ->
-                all.with(
-                                "Policies",
-                                parts(resource, Kind.ROLE_POLICY)
-                                        .map(policy -> policy.without("RoleName"))
-                                        .toList())
-                        .with(
-                                "ManagedPolicyArns",
-                                parts(resource, Kind.POLICY_ATTACHMENT)
-                                        .map(attachment -> attachment.get("PolicyArn"))
-                                        .toList());
+            case ROLE -> role(resource, all);
             case POLICY -> untagged(resource).move("PolicyName > ManagedPolicyName");
             case CLUSTER -> {
                 Struct providers =
@@ -86,27 +66,52 @@ final class CloudFormationProperties {
             case TASK_DEFINITION ->
                 all.without(Resource.DEREGISTERED)
                         .move("ProxyConfiguration.Properties > ProxyConfiguration.ProxyConfigurationProperties")
-                        .change(
-                                "Volumes",
-                                Struct.class,
-                                volume -> volume.move("EfsVolumeConfiguration > EFSVolumeConfiguration")
-                                        .change(
-                                                "EFSVolumeConfiguration",
-                                                Struct.class,
-                                                efs -> efs.move(
-                                                        "FileSystemId > FilesystemId",
-                                                        "AuthorizationConfig.Iam > AuthorizationConfig.IAM")));
+                        .change("Volumes", Struct.class, CloudFormationProperties::volume);
             case SERVICE -> all.move("PlacementStrategy > PlacementStrategies");
-            case SCALABLE_TARGET ->
-                untagged(resource)
-                        .with(
-                                "ScheduledActions",
-                                parts(resource, Kind.SCHEDULED_ACTION)
-                                        .map(action ->
-                                                action.without("ServiceNamespace", "ResourceId", "ScalableDimension"))
-                                        .toList());
+            case SCALABLE_TARGET -> untagged(resource).with("ScheduledActions", scheduledActions(resource));
             default -> all;
         };
+    }
+
+    private Struct ingressRule(Resource resource) {
+        return untagged(resource)
+                .move(
+                        "CidrIpv4 > CidrIp",
+                        "ReferencedGroupInfo > SourceSecurityGroupId",
+                        "PrefixListId > SourcePrefixListId");
+    }
+
+    private Struct egressRule(Resource resource) {
+        return untagged(resource)
+                .move(
+                        "CidrIpv4 > CidrIp",
+                        "ReferencedGroupInfo > DestinationSecurityGroupId",
+                        "PrefixListId > DestinationPrefixListId");
+    }
+
+    private Struct role(Resource resource, Struct all) {
+        List<Struct> policies = parts(resource, Kind.ROLE_POLICY)
+                .map(policy -> policy.without("RoleName"))
+                .toList();
+        var policyArns = parts(resource, Kind.POLICY_ATTACHMENT)
+                .map(attachment -> attachment.get("PolicyArn"))
+                .toList();
+        return all.with("Policies", policies).with("ManagedPolicyArns", policyArns);
+    }
+
+    private static Struct volume(Struct volume) {
+        return volume.move("EfsVolumeConfiguration > EFSVolumeConfiguration")
+                .change(
+                        "EFSVolumeConfiguration",
+                        Struct.class,
+                        efs -> efs.move(
+                                "FileSystemId > FilesystemId", "AuthorizationConfig.Iam > AuthorizationConfig.IAM"));
+    }
+
+    private List<Struct> scheduledActions(Resource resource) {
+        return parts(resource, Kind.SCHEDULED_ACTION)
+                .map(action -> action.without("ServiceNamespace", "ResourceId", "ScalableDimension"))
+                .toList();
     }
 
     private Stream<Struct> parts(Resource owner, Kind kind) {

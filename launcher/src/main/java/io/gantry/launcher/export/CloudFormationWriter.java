@@ -21,14 +21,7 @@ final class CloudFormationWriter {
     static String write(Graph graph, Consumer<String> omit) {
         var parameters = new LinkedHashMap<String, Object>();
         for (Expression.Input input : graph.inputs()) {
-            parameters.put(
-                    input.name(),
-                    value(
-                            Struct.EMPTY
-                                    .with("Type", "String")
-                                    .with("Description", "An existing " + input.type())
-                                    .with("Default", input.id()),
-                            input.name()));
+            parameters.put(input.name(), value(parameter(input), input.name()));
         }
         var properties = new CloudFormationProperties(graph.resources(), omit);
         var resources = new LinkedHashMap<String, Object>();
@@ -36,12 +29,7 @@ final class CloudFormationWriter {
             if (resource.kind().cloudFormation != null) {
                 Struct declaration = Struct.EMPTY
                         .with("Type", resource.kind().cloudFormation)
-                        .with(
-                                "DependsOn",
-                                resource.dependencies().stream()
-                                        .filter(each -> each.kind().cloudFormation != null)
-                                        .map(Resource::name)
-                                        .toList())
+                        .with("DependsOn", dependsOn(resource))
                         .with("Properties", properties.of(resource));
                 resources.put(resource.name(), value(declaration, resource.name()));
             }
@@ -58,6 +46,20 @@ final class CloudFormationWriter {
                         Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
                 .withArrayIndenter(new DefaultIndenter("  ", "\n"));
         return JsonMapper.shared().writer().with(printer).writeValueAsString(template.members()) + '\n';
+    }
+
+    private static Struct parameter(Expression.Input input) {
+        return Struct.EMPTY
+                .with("Type", "String")
+                .with("Description", "An existing " + input.type())
+                .with("Default", input.id());
+    }
+
+    private static List<String> dependsOn(Resource resource) {
+        return resource.dependencies().stream()
+                .filter(each -> each.kind().cloudFormation != null)
+                .map(Resource::name)
+                .toList();
     }
 
     private static Object value(Object value, String place) {

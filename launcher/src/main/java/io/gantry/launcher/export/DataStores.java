@@ -3,6 +3,7 @@ package io.gantry.launcher.export;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
+import software.amazon.awssdk.services.elasticache.model.CacheCluster;
 import software.amazon.awssdk.services.rds.RdsClient;
 
 /** Names the databases and caches that an exported cluster may use. A new one would lack their data. */
@@ -24,18 +25,18 @@ final class DataStores {
             caches.describeCacheClustersPaginator(r -> r.showCacheNodeInfo(true)).cacheClusters().stream()
                     .filter(each -> text.contains(
                                     each.cacheNodes().getFirst().endpoint().address())
-                            || graph.find(
-                                            Kind.VPC,
-                                            caches.describeCacheSubnetGroups(
-                                                            r -> r.cacheSubnetGroupName(each.cacheSubnetGroupName()))
-                                                    .cacheSubnetGroups()
-                                                    .getFirst()
-                                                    .vpcId())
-                                    != null)
+                            || graph.find(Kind.VPC, vpcId(caches, each)) != null)
                     .forEach(each -> graph.omit("cache " + each.cacheClusterId()));
         } catch (AwsServiceException denied) {
             graph.omit("any databases and caches; listing them failed: "
                     + denied.awsErrorDetails().errorMessage());
         }
+    }
+
+    private static String vpcId(ElastiCacheClient caches, CacheCluster cache) {
+        return caches.describeCacheSubnetGroups(r -> r.cacheSubnetGroupName(cache.cacheSubnetGroupName()))
+                .cacheSubnetGroups()
+                .getFirst()
+                .vpcId();
     }
 }

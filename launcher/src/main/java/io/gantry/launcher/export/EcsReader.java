@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.Cluster;
 import software.amazon.awssdk.services.ecs.model.ClusterField;
@@ -94,12 +95,7 @@ final class EcsReader {
         }
         List<Resource> services = ecs.listServicesPaginator(r -> r.cluster(name)).serviceArns().stream()
                 .sorted()
-                .flatMap(
-                        arn -> ecs
-                                .describeServices(
-                                        r -> r.cluster(name).services(arn).include(ServiceField.TAGS))
-                                .services()
-                                .stream())
+                .flatMap(arn -> describeService(name, arn))
                 .filter(this::isExportable)
                 .map(service -> read(service, resource, first))
                 .toList();
@@ -110,6 +106,13 @@ final class EcsReader {
         network.omitUnusedGroups();
         omitTheRest(cluster);
         return cluster.clusterArn();
+    }
+
+    private Stream<Service> describeService(String cluster, String arn) {
+        return ecs
+                .describeServices(r -> r.cluster(cluster).services(arn).include(ServiceField.TAGS))
+                .services()
+                .stream();
     }
 
     private boolean isExportable(Service service) {

@@ -44,16 +44,16 @@ public record Export(String text, List<String> required, List<String> omitted) {
                 : CloudFormationWriter.write(graph, omitted::add);
         return new Export(
                 text,
-                graph.inputs().stream()
-                        .map(input -> "%s %s (%s)"
-                                .formatted(
-                                        input.type(),
-                                        input.id(),
-                                        terraform
-                                                ? "variable " + Hcl.snakeCase(input.name())
-                                                : "parameter " + input.name()))
-                        .toList(),
+                graph.inputs().stream().map(input -> describe(terraform, input)).toList(),
                 List.copyOf(omitted));
+    }
+
+    private static String describe(boolean terraform, Expression.Input input) {
+        return "%s %s (%s)"
+                .formatted(
+                        input.type(),
+                        input.id(),
+                        terraform ? "variable " + Hcl.snakeCase(input.name()) : "parameter " + input.name());
     }
 
     /** Names the ids in users' text, such as an environment variable, that a deployment changes. */

@@ -1,5 +1,6 @@
 package io.gantry.launcher.export;
 
+import java.util.Map;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.cloudwatchlogs.model.LogGroup;
 
@@ -38,12 +39,14 @@ final class LogGroupReader {
                                 "DeletionProtectionEnabled")
                         .withoutDefault("LogGroupClass", "STANDARD")
                         .withoutDefault("DeletionProtectionEnabled", false)
-                        .with(
-                                "Tags",
-                                graph.tags(logs.listTagsForResource(r -> r.resourceArn(group.logGroupArn()))
-                                        .tags())));
+                        .with("Tags", tags(group)));
         logs.describeMetricFiltersPaginator(r -> r.logGroupName(name))
                 .metricFilters()
                 .forEach(filter -> graph.omit("metric filter %s of log group %s".formatted(filter.filterName(), name)));
+    }
+
+    private Map<String, String> tags(LogGroup group) {
+        return graph.tags(logs.listTagsForResource(r -> r.resourceArn(group.logGroupArn()))
+                .tags());
     }
 }

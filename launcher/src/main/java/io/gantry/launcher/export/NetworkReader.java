@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Address;
 import software.amazon.awssdk.services.ec2.model.Filter;
@@ -88,18 +89,8 @@ final class NetworkReader {
                 Struct.of(vpc)
                         .only("CidrBlock", "InstanceTenancy")
                         .withoutDefault("InstanceTenancy", "default")
-                        .with(
-                                "EnableDnsSupport",
-                                ec2.describeVpcAttribute(
-                                                r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_SUPPORT))
-                                        .enableDnsSupport()
-                                        .value())
-                        .with(
-                                "EnableDnsHostnames",
-                                ec2.describeVpcAttribute(
-                                                r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_HOSTNAMES))
-                                        .enableDnsHostnames()
-                                        .value())
+                        .with("EnableDnsSupport", hasDnsSupport(id))
+                        .with("EnableDnsHostnames", hasDnsHostnames(id))
                         .with("Tags", graph.tags(vpc.tags())));
         if (vpc.cidrBlockAssociationSet().size() > 1
                 || !vpc.ipv6CidrBlockAssociationSet().isEmpty()) {
@@ -130,6 +121,18 @@ final class NetworkReader {
                 .forEach(acl -> graph.omit("network ACL " + acl.networkAclId()));
     }
 
+    private Boolean hasDnsSupport(String id) {
+        return ec2.describeVpcAttribute(r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_SUPPORT))
+                .enableDnsSupport()
+                .value();
+    }
+
+    private Boolean hasDnsHostnames(String id) {
+        return ec2.describeVpcAttribute(r -> r.vpcId(id).attribute(VpcAttributeName.ENABLE_DNS_HOSTNAMES))
+                .enableDnsHostnames()
+                .value();
+    }
+
     private void readGateways(String id, Resource vpc) {
         Struct member = Struct.EMPTY.with("VpcId", vpc.reference(Attribute.ID));
         for (InternetGateway gateway : ec2.describeInternetGateways(r -> r.filters(filter("attachment.vpc-id", id)))
@@ -155,17 +158,19 @@ final class NetworkReader {
                     Struct.of(gateway)
                             .only("SubnetId", "ConnectivityType")
                             .link("SubnetId", this::subnet)
-                            .with(
-                                    "AllocationId",
-                                    gateway.natGatewayAddresses().stream()
-                                            .map(NatGatewayAddress::allocationId)
-                                            .filter(Objects::nonNull)
-                                            .findFirst()
-                                            .map(this::address)
-                                            .orElse(null))
+                            .with("AllocationId", allocation(gateway))
                             .with("Tags", graph.tags(gateway.tags())),
                     attachments);
         }
+    }
+
+    private @Nullable Expression allocation(NatGateway gateway) {
+        return gateway.natGatewayAddresses().stream()
+                .map(NatGatewayAddress::allocationId)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(this::address)
+                .orElse(null);
     }
 
     private void read(RouteTable table, Resource vpc, Set<String> unassociatedSubnets) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.iam.model.AttachedPolicy;
 import software.amazon.awssdk.services.iam.model.CreatePolicyRequest;
@@ -68,11 +69,7 @@ final class RoleReader {
                 Struct.of(role, CreateRoleRequest.builder())
                         .link("AssumeRolePolicyDocument", this::document)
                         .withoutDefault("Description", "")
-                        .with(
-                                "PermissionsBoundary",
-                                role.permissionsBoundary() == null
-                                        ? null
-                                        : policy(role.permissionsBoundary().permissionsBoundaryArn()))
+                        .with("PermissionsBoundary", permissionsBoundary(role))
                         .with("Tags", graph.tags(role.tags())));
         List<Resource> granted = policies.computeIfAbsent(name, _ -> new ArrayList<>());
         Struct member = Struct.EMPTY.with("RoleName", resource.reference(Attribute.NAME));
@@ -82,12 +79,7 @@ final class RoleReader {
                     Kind.ROLE_POLICY,
                     name + ' ' + policy,
                     name + ':' + policy,
-                    member.with("PolicyName", policy)
-                            .with(
-                                    "PolicyDocument",
-                                    document(iam.getRolePolicy(
-                                                    r -> r.roleName(name).policyName(policy))
-                                            .policyDocument()))));
+                    member.with("PolicyName", policy).with("PolicyDocument", inlinePolicyDocument(name, policy))));
         }
         for (AttachedPolicy policy :
                 iam.listAttachedRolePoliciesPaginator(r -> r.roleName(name)).attachedPolicies()) {
@@ -98,6 +90,17 @@ final class RoleReader {
                     member.with("PolicyArn", policy(policy.policyArn()))));
         }
         return resource;
+    }
+
+    private @Nullable Object permissionsBoundary(Role role) {
+        return role.permissionsBoundary() == null
+                ? null
+                : policy(role.permissionsBoundary().permissionsBoundaryArn());
+    }
+
+    private Expression inlinePolicyDocument(String roleName, String policyName) {
+        return document(iam.getRolePolicy(r -> r.roleName(roleName).policyName(policyName))
+                .policyDocument());
     }
 
     private Object policy(String arn) {

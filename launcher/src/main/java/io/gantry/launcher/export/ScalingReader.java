@@ -53,11 +53,7 @@ final class ScalingReader {
                     Struct.of(target, RegisterScalableTargetRequest.builder())
                             .without("RoleARN")
                             .with("ResourceId", reference)
-                            .with(
-                                    "Tags",
-                                    graph.tags(
-                                            scaling.listTagsForResource(r -> r.resourceARN(target.scalableTargetARN()))
-                                                    .tags()))));
+                            .with("Tags", tags(target))));
             for (ScalingPolicy policy : scaling.describeScalingPoliciesPaginator(
                             r -> r.serviceNamespace("ecs").resourceId(id))
                     .scalingPolicies()) {
@@ -68,15 +64,13 @@ final class ScalingReader {
                         .link(
                                 TRACKING + "CustomizedMetricSpecification.Metrics.MetricStat.Metric.Dimensions.Value",
                                 balancers::suffix);
-                policies.put(
-                        policy.policyARN(),
-                        graph.add(
-                                        Kind.SCALING_POLICY,
-                                        policy.policyName(),
-                                        prefix + '/' + policy.policyName(),
-                                        properties,
-                                        owner)
-                                .reference(Attribute.PRIMARY_ARN));
+                Resource added = graph.add(
+                        Kind.SCALING_POLICY,
+                        policy.policyName(),
+                        prefix + '/' + policy.policyName(),
+                        properties,
+                        owner);
+                policies.put(policy.policyARN(), added.reference(Attribute.PRIMARY_ARN));
                 // A target tracking policy creates its own alarms.
                 if (policy.policyType() == PolicyType.STEP_SCALING) {
                     policy.alarms().forEach(alarm -> alarms.add(alarm.alarmName()));
@@ -93,6 +87,11 @@ final class ScalingReader {
                         owner);
             }
         }
+    }
+
+    private Map<String, String> tags(ScalableTarget target) {
+        return graph.tags(scaling.listTagsForResource(r -> r.resourceARN(target.scalableTargetARN()))
+                .tags());
     }
 
     private Object label(String label) {

@@ -73,13 +73,7 @@ final class TerraformArguments {
     private static Struct service(Struct all) {
         return all
                 // An imported service has its task definition in this form.
-                .change(
-                        "TaskDefinition",
-                        Expression.Reference.class,
-                        definition -> new Expression.Join(List.of(
-                                new Expression.Reference(definition.kind(), definition.name(), Attribute.FAMILY),
-                                ":",
-                                new Expression.Reference(definition.kind(), definition.name(), Attribute.REVISION))))
+                .change("TaskDefinition", Expression.Reference.class, TerraformArguments::familyAndRevision)
                 .link("NetworkConfiguration.AwsvpcConfiguration.AssignPublicIp", "ENABLED"::equals)
                 // Version 5 of the provider has no block for these.
                 .withoutDefault("DeploymentConfiguration.Strategy", "ROLLING")
@@ -88,19 +82,8 @@ final class TerraformArguments {
                         "DeploymentConfiguration.DeploymentCircuitBreaker",
                         Struct.class,
                         breaker -> breaker.only("Enable", "Rollback"))
-                .change(
-                        "ServiceConnectConfiguration",
-                        Struct.class,
-                        connect -> connect.move(
-                                "LogConfiguration.SecretOptions > LogConfiguration.SecretOption",
-                                "Services.ClientAliases > Services.ClientAlias",
-                                "Services > Service"))
-                .change(
-                        "VolumeConfigurations.ManagedEBSVolume",
-                        Struct.class,
-                        volume -> explicit(volume, "Encrypted", false)
-                                .move("SizeInGiB > size_in_gb", "FilesystemType > FileSystemType")
-                                .change("TagSpecifications", Struct.class, tags -> tags.pairsToMap("Tags", "Key")))
+                .change("ServiceConnectConfiguration", Struct.class, TerraformArguments::serviceConnect)
+                .change("VolumeConfigurations.ManagedEBSVolume", Struct.class, TerraformArguments::managedEbsVolume)
                 .move(
                         "ServiceName > Name",
                         "LoadBalancers > LoadBalancer",
@@ -112,5 +95,25 @@ final class TerraformArguments {
                         "DeploymentConfiguration.DeploymentCircuitBreaker > DeploymentCircuitBreaker",
                         "DeploymentConfiguration.Alarms > Alarms",
                         "DeploymentConfiguration.LifecycleHooks > DeploymentConfiguration.LifecycleHook");
+    }
+
+    private static Expression.Join familyAndRevision(Expression.Reference definition) {
+        return new Expression.Join(List.of(
+                new Expression.Reference(definition.kind(), definition.name(), Attribute.FAMILY),
+                ":",
+                new Expression.Reference(definition.kind(), definition.name(), Attribute.REVISION)));
+    }
+
+    private static Struct serviceConnect(Struct connect) {
+        return connect.move(
+                "LogConfiguration.SecretOptions > LogConfiguration.SecretOption",
+                "Services.ClientAliases > Services.ClientAlias",
+                "Services > Service");
+    }
+
+    private static Struct managedEbsVolume(Struct volume) {
+        return explicit(volume, "Encrypted", false)
+                .move("SizeInGiB > size_in_gb", "FilesystemType > FileSystemType")
+                .change("TagSpecifications", Struct.class, tags -> tags.pairsToMap("Tags", "Key"));
     }
 }

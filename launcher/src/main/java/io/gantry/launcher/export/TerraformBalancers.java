@@ -46,41 +46,46 @@ final class TerraformBalancers {
     static Struct of(Resource resource, Consumer<String> omit) {
         Struct all = attributes(resource, omit);
         return switch (resource.kind()) {
-            case BALANCER ->
-                all.link("Scheme", "internal"::equals)
-                        .move(
-                                "Scheme > Internal",
-                                "Type > LoadBalancerType",
-                                "SubnetMappings.PrivateIPv4Address > SubnetMappings.private_ipv4_address",
-                                "SubnetMappings > SubnetMapping");
+            case BALANCER -> balancer(all);
             case TARGET_GROUP -> targetGroup(all);
-            case LISTENER ->
-                all.with("Certificates", null)
-                        .with(
-                                "CertificateArn",
-                                all.get("Certificates") instanceof List<?> list
-                                                && list.getFirst() instanceof Struct first
-                                        ? first.get("CertificateArn")
-                                        : null)
-                        .with(
-                                "AlpnPolicy",
-                                all.get("AlpnPolicy") instanceof List<?> policies ? policies.getFirst() : null)
-                        .change("DefaultActions", Struct.class, TerraformBalancers::defaultAction)
-                        .move("DefaultActions > DefaultAction");
-            default ->
-                all.with("Lifecycle.IgnoreChanges", shortForwards(all))
-                        .change(
-                                "Actions",
-                                Struct.class,
-                                each -> defaultAction(each).without("TargetGroupArn"))
-                        .change("Conditions", Struct.class, TerraformBalancers::condition)
-                        .move(
-                                "Actions > Action",
-                                "Conditions > Condition",
-                                "Transforms.HostHeaderRewriteConfig.Rewrites > Transforms.HostHeaderRewriteConfig.Rewrite",
-                                "Transforms.UrlRewriteConfig.Rewrites > Transforms.UrlRewriteConfig.Rewrite",
-                                "Transforms > Transform");
+            case LISTENER -> listener(all);
+            default -> rule(all);
         };
+    }
+
+    private static Struct balancer(Struct all) {
+        return all.link("Scheme", "internal"::equals)
+                .move(
+                        "Scheme > Internal",
+                        "Type > LoadBalancerType",
+                        "SubnetMappings.PrivateIPv4Address > SubnetMappings.private_ipv4_address",
+                        "SubnetMappings > SubnetMapping");
+    }
+
+    private static Struct listener(Struct all) {
+        return all.with("Certificates", null)
+                .with("CertificateArn", certificateArn(all))
+                .with("AlpnPolicy", all.get("AlpnPolicy") instanceof List<?> policies ? policies.getFirst() : null)
+                .change("DefaultActions", Struct.class, TerraformBalancers::defaultAction)
+                .move("DefaultActions > DefaultAction");
+    }
+
+    private static @Nullable Object certificateArn(Struct all) {
+        return all.get("Certificates") instanceof List<?> list && list.getFirst() instanceof Struct first
+                ? first.get("CertificateArn")
+                : null;
+    }
+
+    private static Struct rule(Struct all) {
+        return all.with("Lifecycle.IgnoreChanges", shortForwards(all))
+                .change("Actions", Struct.class, each -> defaultAction(each).without("TargetGroupArn"))
+                .change("Conditions", Struct.class, TerraformBalancers::condition)
+                .move(
+                        "Actions > Action",
+                        "Conditions > Condition",
+                        "Transforms.HostHeaderRewriteConfig.Rewrites > Transforms.HostHeaderRewriteConfig.Rewrite",
+                        "Transforms.UrlRewriteConfig.Rewrites > Transforms.UrlRewriteConfig.Rewrite",
+                        "Transforms > Transform");
     }
 
     private static Struct attributes(Resource resource, Consumer<String> omit) {

@@ -43,12 +43,7 @@ final class TerraformWriter {
             if (resource.kind().terraform != null) {
                 blocks.add(Hcl.block(
                         "resource \"%s\" \"%s\"".formatted(resource.kind().terraform, Hcl.snakeCase(resource.name())),
-                        TerraformArguments.of(resource, omit)
-                                .with(
-                                        "depends_on",
-                                        resource.dependencies().stream()
-                                                .map(TerraformWriter::address)
-                                                .toList())));
+                        TerraformArguments.of(resource, omit).with("depends_on", dependsOn(resource))));
                 if (resource.kind() == Kind.SCHEDULED_ACTION
                         || resource.properties().has(Resource.DEREGISTERED)) {
                     omit.accept("the import of %s, which the provider cannot import; the first apply writes it again"
@@ -61,6 +56,10 @@ final class TerraformWriter {
         }
         blocks.addAll(imports);
         return String.join("\n", blocks);
+    }
+
+    private static List<Code> dependsOn(Resource resource) {
+        return resource.dependencies().stream().map(TerraformWriter::address).toList();
     }
 
     private static Code address(Resource resource) {

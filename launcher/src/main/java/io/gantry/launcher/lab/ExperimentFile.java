@@ -102,14 +102,7 @@ final class ExperimentFile {
         FaultKind kind = FaultKinds.ALL.stream()
                 .filter(each -> each.name().equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(() -> fields.invalid(
-                        "kind",
-                        "must be one of %s, not '%s'"
-                                .formatted(
-                                        FaultKinds.ALL.stream()
-                                                .map(FaultKind::name)
-                                                .collect(Collectors.joining(", ")),
-                                        name)));
+                .orElseThrow(() -> fields.invalid("kind", "must be one of %s, not '%s'".formatted(kindNames(), name)));
         Duration at = Objects.requireNonNullElse(fields.duration("at", Duration.ZERO, Fault.MAX_DURATION), DEFAULT_AT);
         Duration duration = kind.hasDuration()
                 ? fields.duration("duration", Fault.MIN_DURATION, Fault.MAX_DURATION)
@@ -117,6 +110,10 @@ final class ExperimentFile {
         Fault fault = kind.parse(fields);
         fields.rejectUnknownKeys();
         return new Scheduled(kind, fault, at, fields.required("duration", duration));
+    }
+
+    private static String kindNames() {
+        return FaultKinds.ALL.stream().map(FaultKind::name).collect(Collectors.joining(", "));
     }
 
     private static Map<Measure, Double> limits(Fields expect) {

@@ -49,14 +49,15 @@ public final class Leftovers {
     Leftovers(Installation installation, List<Member> workers) {
         this(
                 installation.engine(),
-                workers.stream()
-                        .map(each -> new Worker(
-                                each.name(),
-                                installation.layout().data(each),
-                                VolumeSettings.defaultDirectory(
-                                        installation.layout().data(each)),
-                                Installation.tunnelPort(each)))
-                        .toList());
+                workers.stream().map(each -> worker(installation, each)).toList());
+    }
+
+    private static Worker worker(Installation installation, Member member) {
+        return new Worker(
+                member.name(),
+                installation.layout().data(member),
+                VolumeSettings.defaultDirectory(installation.layout().data(member)),
+                Installation.tunnelPort(member));
     }
 
     private Leftovers(EngineKind engineKind, List<Worker> workers) {

@@ -135,16 +135,7 @@ public final class MemberCalls {
         try (var probe = client.newClient(NEW_NODE_TIMEOUT)) {
             status = probe.fetchStatus(where);
         } catch (IOException failed) {
-            throw OperatorRefused.conflict(
-                    "Cannot get the status of %s: %s. A new node needs the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
-                            .formatted(
-                                    where,
-                                    failed.getMessage(),
-                                    newcomer.id(),
-                                    where,
-                                    client.scheme().equals("https")
-                                            ? " With TLS it also needs a copy of the directory tls from a member's data directory."
-                                            : ""));
+            throw statusUnavailable(newcomer, where, failed);
         }
         String id = status.path("node").asString("");
         if (!id.equals(newcomer.id())) {
@@ -165,6 +156,15 @@ public final class MemberCalls {
                     "The node at %s waits to be added to another control plane; start it again if this one was recovered."
                             .formatted(where));
         }
+    }
+
+    private OperatorRefused statusUnavailable(Peer newcomer, String where, IOException failed) {
+        String tlsHint = client.scheme().equals("https")
+                ? " With TLS it also needs a copy of the directory tls from a member's data directory."
+                : "";
+        return OperatorRefused.conflict(
+                "Cannot get the status of %s: %s. A new node needs the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
+                        .formatted(where, failed.getMessage(), newcomer.id(), where, tlsHint));
     }
 
     private static Peer newcomer(JsonNode request) {

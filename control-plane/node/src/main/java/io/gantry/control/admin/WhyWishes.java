@@ -73,13 +73,11 @@ final class WhyWishes {
                 ? "It will have room on %s when tasks there have stopped that stop already."
                         .formatted(eviction.worker())
                 : "It may have the room of %d less important tasks on %s: %s."
-                        .formatted(
-                                eviction.victims().size(),
-                                eviction.worker(),
-                                String.join(
-                                        ", ",
-                                        eviction.victims().stream()
-                                                .map(Object::toString)
-                                                .toList()));
+                        .formatted(eviction.victims().size(), eviction.worker(), victimList(eviction));
+    }
+
+    private static String victimList(Eviction eviction) {
+        return String.join(
+                ", ", eviction.victims().stream().map(Object::toString).toList());
     }
 }

@@ -100,14 +100,18 @@ public record Console(
                         "access-control-allow-credentials",
                         "true",
                         "access-control-allow-headers",
-                        String.join(
-                                ", ",
-                                "content-type",
-                                "amz-sdk-invocation-id",
-                                ConsoleAuthentication.TOKEN,
-                                ConsoleAuthentication.REGION),
+                        allowedHeaders(),
                         "access-control-max-age",
                         "600");
+    }
+
+    private static String allowedHeaders() {
+        return String.join(
+                ", ",
+                "content-type",
+                "amz-sdk-invocation-id",
+                ConsoleAuthentication.TOKEN,
+                ConsoleAuthentication.REGION);
     }
 
     private Download post(HttpRequest request) {

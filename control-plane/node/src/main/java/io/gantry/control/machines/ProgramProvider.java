@@ -35,20 +35,19 @@ public final class ProgramProvider implements MachineProvider {
         this.joins = joins;
         this.local = config.provider() == MachinesConfig.Provider.LOCAL;
         String path = config.path().toString();
-        this.program = new MachineProgram(
-                local
-                        ? List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-jar",
-                                System.getProperty("java.class.path"),
-                                "local-machine",
-                                "--home",
-                                path)
-                        : List.of(path),
-                config.callTimeout());
+        this.program = new MachineProgram(local ? localMachineCommand(path) : List.of(path), config.callTimeout());
+    }
+
+    private static List<String> localMachineCommand(String path) {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-jar",
+                System.getProperty("java.class.path"),
+                "local-machine",
+                "--home",
+                path);
     }
 
     public static MachineProvider of(MachinesConfig config, JoinCalls joins) {

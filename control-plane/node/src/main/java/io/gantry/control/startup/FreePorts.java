@@ -22,17 +22,17 @@ public final class FreePorts {
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(config.listen(), port.getValue()));
             } catch (IOException taken) {
-                throw new IOException(
-                        ("cannot listen on %s:%d, which %s needs (%s); free it, or choose another"
-                                        + " port for %s in the peers")
-                                .formatted(
-                                        config.listen(),
-                                        port.getValue(),
-                                        port.getKey(),
-                                        taken.getMessage(),
-                                        config.node()),
-                        taken);
+                throw cannotListen(config, port, taken);
             }
         }
+    }
+
+    private static IOException cannotListen(
+            ControlPlaneConfig config, Map.Entry<String, Integer> port, IOException taken) {
+        return new IOException(
+                ("cannot listen on %s:%d, which %s needs (%s); free it, or choose another"
+                                + " port for %s in the peers")
+                        .formatted(config.listen(), port.getValue(), port.getKey(), taken.getMessage(), config.node()),
+                taken);
     }
 }

@@ -81,17 +81,13 @@ public final class NodeCalls {
     }
 
     private SdkPojo blockingAs(ServicePrincipal service, String region, SdkPojo request, String token) {
+        Map<String, String> headers =
+                Map.of("user-agent", USER_AGENT, CallTokens.INVOCATION, token, SOURCE_HEADER, service.sourceArn());
         return dispatcher()
                 .call(
                         new Identity(service.name(), region, "", null, KeyOwner.root(service.account())),
                         request,
-                        Map.of(
-                                "user-agent",
-                                USER_AGENT,
-                                CallTokens.INVOCATION,
-                                token,
-                                SOURCE_HEADER,
-                                service.sourceArn()));
+                        headers);
     }
 
     /** The same as {@link #call} on this thread, which must be one that may block. */

@@ -209,17 +209,13 @@ record RequestRouter(
     }
 
     private void refuseBody(HttpServerRequest request, HttpRequest head) {
+        String hint = RequestKind.of(head) == RequestKind.FUNCTION ? " Pass larger code through S3." : "";
         reject(
                 request,
                 HttpErrors.reply(
                         413,
                         "RequestEntityTooLargeException",
-                        "The request is larger than "
-                                + requests.maxBodyBytes(head)
-                                + " bytes."
-                                + (RequestKind.of(head) == RequestKind.FUNCTION
-                                        ? " Pass larger code through S3."
-                                        : "")));
+                        "The request is larger than " + requests.maxBodyBytes(head) + " bytes." + hint));
     }
 
     private void reject(HttpServerRequest request, HttpReply reply) {

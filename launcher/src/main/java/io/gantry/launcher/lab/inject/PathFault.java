@@ -70,18 +70,7 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
         }
         if (effect.delays()) {
             try {
-                Tool.run(
-                        "",
-                        List.of(
-                                "unshare",
-                                "--net",
-                                Tool.located(List.of("tc")).getFirst(),
-                                "qdisc",
-                                "add",
-                                "dev",
-                                "lo",
-                                "root",
-                                "netem"));
+                probeNetem();
             } catch (Failure missing) {
                 throw new Failure(
                         "delay and jitter need the kernel module sch_netem; loss and bandwidth do not. "
@@ -89,6 +78,21 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
                         missing);
             }
         }
+    }
+
+    private static void probeNetem() {
+        Tool.run(
+                "",
+                List.of(
+                        "unshare",
+                        "--net",
+                        Tool.located(List.of("tc")).getFirst(),
+                        "qdisc",
+                        "add",
+                        "dev",
+                        "lo",
+                        "root",
+                        "netem"));
     }
 
     @Override

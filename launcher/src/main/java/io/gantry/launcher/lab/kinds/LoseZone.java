@@ -66,16 +66,14 @@ public final class LoseZone implements FaultKind {
                     .filter(worker -> worker.zone().equals(zone))
                     .toList();
             if (inZone.isEmpty()) {
-                throw new Failure("No worker runs in zone %s. Zones with workers: %s."
-                        .formatted(
-                                zone,
-                                running.stream()
-                                        .map(LocalWorker::zone)
-                                        .distinct()
-                                        .sorted()
-                                        .collect(Collectors.joining(", "))));
+                throw new Failure(
+                        "No worker runs in zone %s. Zones with workers: %s.".formatted(zone, zoneNames(running)));
             }
             return inZone;
+        }
+
+        private static String zoneNames(List<LocalWorker> workers) {
+            return workers.stream().map(LocalWorker::zone).distinct().sorted().collect(Collectors.joining(", "));
         }
 
         private static boolean isIn(ContainerInstance instance, String zone) {

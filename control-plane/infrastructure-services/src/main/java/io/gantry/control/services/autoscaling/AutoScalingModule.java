@@ -66,13 +66,17 @@ public record AutoScalingModule(
                 InstanceController.loop(node),
                 PolicyController.loop(node),
                 TargetController.loop(node, ports),
-                new RegionLoop(
-                        node,
-                        new RegionLoop.Job(
-                                node.loops().leader(),
-                                Duration.ofSeconds(1),
-                                AutoScalingState::hasGroups,
-                                false,
-                                () -> new GroupController(provider, statuses))));
+                groupLoop());
+    }
+
+    private RegionLoop groupLoop() {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofSeconds(1),
+                        AutoScalingState::hasGroups,
+                        false,
+                        () -> new GroupController(provider, statuses)));
     }
 }

@@ -4,11 +4,13 @@ import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.Headroom.Kind;
 import io.gantry.control.aws.Headroom.Unit;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.AddressPools;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /** Counts the free addresses of subnets and public ranges. */
 public final class AddressHeadroom {
@@ -23,15 +25,17 @@ public final class AddressHeadroom {
     private AddressHeadroom() {}
 
     static Stream<Headroom> ofSubnets(View region) {
-        return Ec2State.SUBNETS
-                .list(region, "")
-                .map(row -> Headroom.ofLimit(
-                                SUBNET,
-                                row.id(),
-                                Ec2State.dependents(region, Ec2State.INTERFACES, Ec2State.SUBNETS, row.id())
-                                        .count(),
-                                IpRange.ipv4(row.model().cidrBlock()).size() - AddressPools.RESERVED_PER_SUBNET)
-                        .in(region));
+        return Ec2State.SUBNETS.list(region, "").map(row -> ofSubnet(region, row));
+    }
+
+    private static Headroom ofSubnet(View region, Resource<Subnet> subnet) {
+        return Headroom.ofLimit(
+                        SUBNET,
+                        subnet.id(),
+                        Ec2State.dependents(region, Ec2State.INTERFACES, Ec2State.SUBNETS, subnet.id())
+                                .count(),
+                        IpRange.ipv4(subnet.model().cidrBlock()).size() - AddressPools.RESERVED_PER_SUBNET)
+                .in(region);
     }
 
     /** Empty if the range is invalid, as it then limits nothing. */

@@ -33,14 +33,17 @@ final class LogHeadroom {
     }
 
     private static Stream<Headroom> groups(State region, long quotaBytes) {
-        return LogUsage.countedGroups(region)
-                .map(group -> new Headroom(
-                                GROUP,
-                                group,
-                                null,
-                                LogUsage.roomOf(region, group, quotaBytes),
-                                Headroom.thresholdOf(quotaBytes))
-                        .in(region));
+        return LogUsage.countedGroups(region).map(group -> ofGroup(region, quotaBytes, group));
+    }
+
+    private static Headroom ofGroup(State region, long quotaBytes, String group) {
+        return new Headroom(
+                        GROUP,
+                        group,
+                        null,
+                        LogUsage.roomOf(region, group, quotaBytes),
+                        Headroom.thresholdOf(quotaBytes))
+                .in(region);
     }
 
     private static Headroom streams(State region) {

@@ -59,20 +59,9 @@ public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
                             .formatted(GROUP.get(context, request).id()));
                 })
                 .on(GROUP);
-        service.write(
-                        UpdateGroupRequest.class,
-                        (context, request) -> update(
-                                context,
-                                request,
-                                old -> new StoredResourceGroup(
-                                        ModelCopy.into(old.group().toBuilder(), request)
-                                                .build(),
-                                        old.query())))
+        service.write(UpdateGroupRequest.class, ResourceGroupsModule::updateGroup)
                 .on(GROUP);
-        service.write(
-                        UpdateGroupQueryRequest.class,
-                        (context, request) -> update(
-                                context, request, old -> new StoredResourceGroup(old.group(), request.resourceQuery())))
+        service.write(UpdateGroupQueryRequest.class, ResourceGroupsModule::updateGroupQuery)
                 .on(GROUP)
                 .withoutEffectBecause(NOT_RUN, "ResourceQuery");
         service.write(DeleteGroupRequest.class, (context, request) -> respond(request, GROUP.delete(context, request)))
@@ -80,6 +69,18 @@ public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
         service.read(ListGroupsRequest.class, ResourceGroupsModule::list).rejects("Filters");
         service.tagOperations(TagRequest.class, UntagRequest.class, GetTagsRequest.class, GROUP);
         return List.of(service);
+    }
+
+    private static SdkPojo updateGroup(RequestContext context, UpdateGroupRequest request) {
+        return update(
+                context,
+                request,
+                old -> new StoredResourceGroup(
+                        ModelCopy.into(old.group().toBuilder(), request).build(), old.query()));
+    }
+
+    private static SdkPojo updateGroupQuery(RequestContext context, UpdateGroupQueryRequest request) {
+        return update(context, request, old -> new StoredResourceGroup(old.group(), request.resourceQuery()));
     }
 
     private static SdkPojo create(RequestContext context, CreateGroupRequest request) {

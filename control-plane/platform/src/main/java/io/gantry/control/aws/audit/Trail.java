@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -29,16 +30,7 @@ final class Trail {
         ObjectNode line = JSON.createObjectNode();
         String account = realm == null ? "" : realm.account();
         line.put("eventVersion", VERSION);
-        line.set(
-                "userIdentity",
-                call.name().equals("AssumeRoleWithWebIdentity")
-                        ? JSON.createObjectNode().put("type", "WebIdentityUser")
-                        : call.source().equals("s3.amazonaws.com")
-                                        && call.identity().equals(Identity.ANONYMOUS)
-                                ? JSON.createObjectNode()
-                                        .put("type", "AWSAccount")
-                                        .put("accountId", "anonymous")
-                                : identity(call.identity(), account, realm));
+        line.set("userIdentity", userIdentity(call, realm, account));
         Instant time = Instant.ofEpochMilli(call.millis()).truncatedTo(ChronoUnit.SECONDS);
         line.put("eventTime", time.toString());
         line.put("eventSource", call.source());
@@ -60,6 +52,16 @@ final class Trail {
         line.put("recipientAccountId", account);
         line.put("eventCategory", "Management");
         return line;
+    }
+
+    private static JsonNode userIdentity(Audited call, @Nullable InstallationIdentity realm, String account) {
+        if (call.name().equals("AssumeRoleWithWebIdentity")) {
+            return JSON.createObjectNode().put("type", "WebIdentityUser");
+        }
+        if (call.source().equals("s3.amazonaws.com") && call.identity().equals(Identity.ANONYMOUS)) {
+            return JSON.createObjectNode().put("type", "AWSAccount").put("accountId", "anonymous");
+        }
+        return identity(call.identity(), account, realm);
     }
 
     private static ObjectNode identity(Identity who, String account, @Nullable InstallationIdentity realm) {

@@ -134,15 +134,14 @@ public final class Keyring {
             return key;
         }
         int silent = exchange.asked() - exchange.answered();
+        String ownFile = keys.isEmpty() ? "is missing or empty" : "holds a different key";
+        String otherNodes = silent == 0
+                ? ", and no other node has the key"
+                : ", and %d other nodes did not answer".formatted(silent);
         throw new KeyUnavailableException(
                 ("Stored values are encrypted with the key %s, but the file secrets-key in the"
                                 + " node's data directory %s%s. Restore that file from a backup.")
-                        .formatted(
-                                fingerprint,
-                                keys.isEmpty() ? "is missing or empty" : "holds a different key",
-                                silent == 0
-                                        ? ", and no other node has the key"
-                                        : ", and %d other nodes did not answer".formatted(silent)),
+                        .formatted(fingerprint, ownFile, otherNodes),
                 silent > 0);
     }
 

@@ -102,15 +102,14 @@ public final class Membership {
             nodes.add(
                     standing == null
                             ? new Node(peer(member), false, "", -1, -1)
-                            : new Node(
-                                    peer(member),
-                                    true,
-                                    standing.role(),
-                                    standing.applied(),
-                                    Math.max(0, committed - standing.applied())));
+                            : reachableNode(committed, member, standing));
         }
         RaftPeerId leader = group.leader();
         return new View(groupId(), nodes, leader == null ? "" : leader.toString(), committed, change);
+    }
+
+    private static Node reachableNode(long committed, RaftPeer member, PeerStatus status) {
+        return new Node(peer(member), true, status.role(), status.applied(), Math.max(0, committed - status.applied()));
     }
 
     /**

@@ -197,14 +197,15 @@ public final class CertificateWrites {
                 .validationDomain(name)
                 .validationMethod(method)
                 .validationStatus(DomainStatus.SUCCESS)
-                .resourceRecord(
-                        method != ValidationMethod.DNS
-                                ? null
-                                : ResourceRecord.builder()
-                                        .type(RecordType.CNAME)
-                                        .name(label + '.' + domain + '.')
-                                        .value(label + ".acm-validations.invalid.")
-                                        .build())
+                .resourceRecord(method != ValidationMethod.DNS ? null : validationRecord(domain, label))
+                .build();
+    }
+
+    private static ResourceRecord validationRecord(String domain, String label) {
+        return ResourceRecord.builder()
+                .type(RecordType.CNAME)
+                .name(label + '.' + domain + '.')
+                .value(label + ".acm-validations.invalid.")
                 .build();
     }
 

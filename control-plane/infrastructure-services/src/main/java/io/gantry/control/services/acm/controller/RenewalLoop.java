@@ -46,28 +46,27 @@ public final class RenewalLoop {
     }
 
     private static CompletableFuture<Boolean> renew(RegionLoop.Scope scope, Resource<StoredCertificate> row) {
+        var request = RenewCertificateRequest.builder().certificateArn(row.id()).build();
         return scope.node()
                 .calls()
                 .call(
                         ROLES.ofAccount(scope.region()),
-                        RenewCertificateRequest.builder()
-                                .certificateArn(row.id())
-                                .build(),
+                        request,
                         RenewCertificateResponse.class,
                         row.model().keyVersion())
                 .handle((_, failure) -> {
                     if (failure != null) {
-                        log.atWarn()
-                                .addKeyValue("certificate", row.id())
-                                .addKeyValue("expires", row.model().detail().notAfter())
-                                .addKeyValue(
-                                        "cause",
-                                        NodeCalls.error(failure)
-                                                .awsErrorDetails()
-                                                .errorMessage())
-                                .log("a certificate could not be renewed");
+                        logFailure(row, failure);
                     }
                     return failure == null;
                 });
+    }
+
+    private static void logFailure(Resource<StoredCertificate> row, Throwable failure) {
+        log.atWarn()
+                .addKeyValue("certificate", row.id())
+                .addKeyValue("expires", row.model().detail().notAfter())
+                .addKeyValue("cause", NodeCalls.error(failure).awsErrorDetails().errorMessage())
+                .log("a certificate could not be renewed");
     }
 }

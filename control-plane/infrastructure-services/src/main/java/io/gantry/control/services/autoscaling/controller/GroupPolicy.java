@@ -106,16 +106,7 @@ public record GroupPolicy(ScalingPolicy policy) {
                     RequestMembers.text(settings, "PredefinedMetricSpecification.PredefinedMetricType")
                             .equals("ASGAverageCPUUtilization"),
                     "Of the predefined metrics, Gantry has only ASGAverageCPUUtilization.");
-            return query(
-                    Metric.builder()
-                            .namespace("AWS/EC2")
-                            .metricName("CPUUtilization")
-                            .dimensions(Dimension.builder()
-                                    .name("AutoScalingGroupName")
-                                    .value(policy.autoScalingGroupName())
-                                    .build())
-                            .build(),
-                    "Average");
+            return query(cpuUtilization(), "Average");
         }
         if (custom.metrics().isEmpty()) {
             require(
@@ -131,6 +122,17 @@ public record GroupPolicy(ScalingPolicy policy) {
                                 .metricStat(each.metricStat().copy(stat -> stat.period(60)))
                                 .build())
                 .toList();
+    }
+
+    private Metric cpuUtilization() {
+        return Metric.builder()
+                .namespace("AWS/EC2")
+                .metricName("CPUUtilization")
+                .dimensions(Dimension.builder()
+                        .name("AutoScalingGroupName")
+                        .value(policy.autoScalingGroupName())
+                        .build())
+                .build();
     }
 
     private static List<MetricDataQuery> query(Metric metric, String statistic) {

@@ -53,10 +53,14 @@ public final class MachineSpecs {
                                 view,
                                 group,
                                 Objects.requireNonNullElse(each.launchTemplateSpecification(), base),
-                                each.instanceRequirements() == null
-                                        ? each.instanceType()
-                                        : typeFor(each.instanceRequirements())))
+                                instanceType(each)))
                         .toList();
+    }
+
+    private static @Nullable String instanceType(LaunchTemplateOverrides override) {
+        return override.instanceRequirements() == null
+                ? override.instanceType()
+                : typeFor(override.instanceRequirements());
     }
 
     public static LaunchTemplateVersion version(View view, LaunchTemplateSpecification named) {

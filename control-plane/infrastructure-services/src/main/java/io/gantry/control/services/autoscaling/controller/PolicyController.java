@@ -44,21 +44,25 @@ public final class PolicyController {
         for (Resource<StoredGroup> row :
                 AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
             StoredGroup group = row.model();
-            for (var enabled : group.spec().enabledMetrics()) {
-                scope.node()
-                        .metrics()
-                        .record(
-                                scope.region(),
-                                MetricId.of("AWS/AutoScaling", enabled.metric(), "AutoScalingGroupName", group.name()),
-                                StandardUnit.NONE,
-                                now,
-                                Statistics.of(GroupMetrics.value(group, enabled.metric())));
-            }
+            recordMetrics(scope, now, group);
             if (!group.deleting() && !group.isSuspended("AlarmNotification")) {
                 writes.add(scale(scope, row, now));
             }
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void recordMetrics(RegionLoop.Scope scope, long now, StoredGroup group) {
+        for (var enabled : group.spec().enabledMetrics()) {
+            scope.node()
+                    .metrics()
+                    .record(
+                            scope.region(),
+                            MetricId.of("AWS/AutoScaling", enabled.metric(), "AutoScalingGroupName", group.name()),
+                            StandardUnit.NONE,
+                            now,
+                            Statistics.of(GroupMetrics.value(group, enabled.metric())));
+        }
     }
 
     /** As in AWS, the largest capacity wins. */

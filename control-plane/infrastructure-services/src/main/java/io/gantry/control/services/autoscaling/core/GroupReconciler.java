@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the next state of a group.
@@ -62,13 +63,7 @@ public record GroupReconciler(
                 if (health != Health.UNREGISTERED) {
                     yield launched(group, machine, Phase.IN_SERVICE);
                 }
-                yield elapsed < joinTimeout.toMillis()
-                        ? group
-                        : failed(
-                                group,
-                                machine,
-                                "The instance did not join the cluster %s within %d seconds."
-                                        .formatted(machine.spec().cluster(), joinTimeout.toSeconds()));
+                yield elapsed < joinTimeout.toMillis() ? group : failedToJoin(group, machine);
             }
             case IN_SERVICE ->
                 switch (health) {
@@ -76,35 +71,52 @@ public record GroupReconciler(
                     case INTERRUPTED ->
                         group.terminating(machine, "The instance received a Spot interruption notice.", nowMillis);
                     case LOST, UNREGISTERED, NO_CLUSTER ->
-                        group.isSuspended("ReplaceUnhealthy")
-                                        || group.isSuspended("HealthCheck")
-                                        || group.isSuspended("Terminate")
+                        isReplacementSuspended(group)
                                 ? group
                                 : group.terminating(
                                         machine, "The container instance was lost or deregistered.", nowMillis);
                 };
             case DRAINING ->
-                status == null
-                                || (status.drained()
-                                        && (status.tasks() == 0
-                                                || health == Health.LOST
-                                                || elapsed >= group.automation().drainMillis()))
-                                || elapsed >= MAX_DRAIN.toMillis()
-                                || group.deleting()
-                        ? enter(group, machine, Phase.TERMINATING)
-                        : group;
+                isDrainOver(group, status, health, elapsed) ? enter(group, machine, Phase.TERMINATING) : group;
             case TERMINATING -> {
                 if (result.isPresent()) {
                     yield group.reporting(machine.activityId(), result.get());
                 }
                 yield called && status == null
-                        ? group.withMachines(group.machines().stream()
-                                        .filter(each -> !each.id().equals(machine.id()))
-                                        .toList())
-                                .finished(machine.activityId(), SUCCESSFUL, null, nowMillis)
+                        ? withoutMachine(group, machine).finished(machine.activityId(), SUCCESSFUL, null, nowMillis)
                         : group;
             }
         };
+    }
+
+    private StoredGroup failedToJoin(StoredGroup group, Machine machine) {
+        return failed(
+                group,
+                machine,
+                "The instance did not join the cluster %s within %d seconds."
+                        .formatted(machine.spec().cluster(), joinTimeout.toSeconds()));
+    }
+
+    private static boolean isReplacementSuspended(StoredGroup group) {
+        return group.isSuspended("ReplaceUnhealthy")
+                || group.isSuspended("HealthCheck")
+                || group.isSuspended("Terminate");
+    }
+
+    private static boolean isDrainOver(StoredGroup group, @Nullable MachineStatus status, Health health, long elapsed) {
+        return status == null
+                || (status.drained()
+                        && (status.tasks() == 0
+                                || health == Health.LOST
+                                || elapsed >= group.automation().drainMillis()))
+                || elapsed >= MAX_DRAIN.toMillis()
+                || group.deleting();
+    }
+
+    private static StoredGroup withoutMachine(StoredGroup group, Machine machine) {
+        return group.withMachines(group.machines().stream()
+                .filter(each -> !each.id().equals(machine.id()))
+                .toList());
     }
 
     private StoredGroup enter(StoredGroup group, Machine machine, Phase phase) {

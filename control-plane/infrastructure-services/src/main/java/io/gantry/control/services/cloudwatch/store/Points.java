@@ -56,16 +56,16 @@ final class Points {
             time += in.readLong();
             int kind = in.readByte();
             double sum = in.readDouble();
-            action.accept(
-                    time,
-                    kind == SINGLE
-                            ? Statistics.of(sum)
-                            : new Statistics(
-                                    in.readDouble(),
-                                    sum,
-                                    in.readDouble(),
-                                    in.readDouble(),
-                                    kind == DISTRIBUTION ? Histogram.read(in) : null));
+            action.accept(time, kind == SINGLE ? Statistics.of(sum) : readStatistics(in, kind, sum));
         }
+    }
+
+    private static Statistics readStatistics(DataInputStream in, int kind, double sum) throws IOException {
+        return new Statistics(
+                in.readDouble(),
+                sum,
+                in.readDouble(),
+                in.readDouble(),
+                kind == DISTRIBUTION ? Histogram.read(in) : null);
     }
 }

@@ -83,16 +83,17 @@ public final class SnapshotStep implements RegionLoop.Step {
 
     private static CompletableFuture<?> publish(RegionLoop.Scope scope, Resource<EbsSnapshot> row) {
         String arn = "arn:aws:ec2::" + scope.region().region() + ':';
+        var event = new ServiceEvents.Event(
+                scope.region(),
+                "aws.ec2",
+                "EBS Snapshot Notification",
+                List.of(arn + "snapshot/" + row.id()),
+                () -> detail(arn, row));
         return scope.node()
                 .calls()
                 .events()
                 .publishOnce(
-                        new ServiceEvents.Event(
-                                scope.region(),
-                                "aws.ec2",
-                                "EBS Snapshot Notification",
-                                List.of(arn + "snapshot/" + row.id()),
-                                () -> detail(arn, row)),
+                        event,
                         row.id(),
                         scope.commands(),
                         new ResourceCommands.PutResource(

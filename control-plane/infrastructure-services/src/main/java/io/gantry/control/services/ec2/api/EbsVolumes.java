@@ -203,18 +203,23 @@ final class EbsVolumes {
                 .multiAttachEnabled(false)
                 .tags(Tags.of(row))
                 .attachments(Optional.ofNullable(volume.use().attachment()).stream()
-                        .map(each -> VolumeAttachment.builder()
-                                .volumeId(row.id())
-                                .instanceId(each.instanceId())
-                                .deleteOnTermination(each.deleteOnTermination())
-                                .state(volume.data().status() == EbsVolume.Status.CREATING ? "attaching" : "attached")
-                                .attachTime(Instant.ofEpochMilli(volume.use().sinceMillis()))
-                                .build())
+                        .map(each -> attachment(row, volume, each))
                         .toList());
         if (spec.volumeType() == VolumeType.GP2) {
             shown.iops(Math.clamp(3L * spec.size(), 100, 16_000));
         }
         return shown.build();
+    }
+
+    private static VolumeAttachment attachment(
+            Resource<EbsVolume> row, EbsVolume volume, EbsVolume.Attachment attachment) {
+        return VolumeAttachment.builder()
+                .volumeId(row.id())
+                .instanceId(attachment.instanceId())
+                .deleteOnTermination(attachment.deleteOnTermination())
+                .state(volume.data().status() == EbsVolume.Status.CREATING ? "attaching" : "attached")
+                .attachTime(Instant.ofEpochMilli(volume.use().sinceMillis()))
+                .build();
     }
 
     private static SdkPojo created(Scope scope, String id) {
@@ -226,16 +231,16 @@ final class EbsVolumes {
         Map<String, Volume> disks = InstanceDisks.volumes(scope, request.volumeIds());
         var page = disks.isEmpty()
                 ? LISTING.page(scope, request, request.volumeIds())
-                : LISTING.filters()
-                        .page(
-                                request,
-                                new TreeSet<>(request.volumeIds())
-                                        .stream()
-                                                .map(id -> Objects.requireNonNullElseGet(
-                                                        disks.get(id), () -> LISTING.one(scope, id))));
+                : LISTING.filters().page(request, requestedVolumes(scope, request, disks));
         return DescribeVolumesResponse.builder()
                 .volumes(page.rows())
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static Stream<Volume> requestedVolumes(
+            Scope scope, DescribeVolumesRequest request, Map<String, Volume> disks) {
+        return new TreeSet<>(request.volumeIds())
+                .stream().map(id -> Objects.requireNonNullElseGet(disks.get(id), () -> LISTING.one(scope, id)));
     }
 }

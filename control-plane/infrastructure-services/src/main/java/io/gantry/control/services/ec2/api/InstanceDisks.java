@@ -1,8 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
 import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.StoredInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -38,20 +40,23 @@ final class InstanceDisks {
                 .filter(row -> row.model().state() != InstanceStateName.TERMINATED)
                 .flatMap(row -> disks(row.model().data())
                         .filter(disk -> ids.contains(volumeId(row.id(), disk)))
-                        .map(disk -> ModelCopy.into(
-                                        Volume.builder().volumeType("gp3").encrypted(false), disk.ebs())
-                                .volumeId(volumeId(row.id(), disk))
-                                .size(disk.ebs().volumeSize())
-                                .availabilityZone(
-                                        row.model().instance().placement().availabilityZone())
-                                .attachments(List.of(VolumeAttachment.builder()
-                                        .instanceId(row.id())
-                                        .device(disk.deviceName())
-                                        .state("attached")
-                                        .build()))
-                                .state("in-use")
-                                .build()))
+                        .map(disk -> volume(row, disk)))
                 .collect(Collectors.toMap(Volume::volumeId, each -> each, (first, _) -> first));
+    }
+
+    private static Volume volume(Resource<StoredInstance> instance, LaunchTemplateBlockDeviceMapping disk) {
+        var attachment = VolumeAttachment.builder()
+                .instanceId(instance.id())
+                .device(disk.deviceName())
+                .state("attached")
+                .build();
+        return ModelCopy.into(Volume.builder().volumeType("gp3").encrypted(false), disk.ebs())
+                .volumeId(volumeId(instance.id(), disk))
+                .size(disk.ebs().volumeSize())
+                .availabilityZone(instance.model().instance().placement().availabilityZone())
+                .attachments(List.of(attachment))
+                .state("in-use")
+                .build();
     }
 
     private static Stream<LaunchTemplateBlockDeviceMapping> disks(ResponseLaunchTemplateData data) {

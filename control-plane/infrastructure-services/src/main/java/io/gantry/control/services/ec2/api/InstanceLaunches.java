@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.IamInstanceProfile;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -46,13 +47,7 @@ final class InstanceLaunches {
                         RunInstancesRequest.class,
                         "MinCount! MaxCount! ImageId InstanceType UserData LaunchTemplate SubnetId SecurityGroupIds SecurityGroups NetworkInterfaces Placement InstanceMarketOptions DisableApiTermination",
                         InstanceLaunches::run,
-                        (scope, ids) -> RunInstancesResponse.builder()
-                                .reservationId(Ec2Ids.derive("r", ids.getFirst()))
-                                .ownerId(scope.account())
-                                .instances(ids.stream()
-                                        .map(id -> Instances.render(scope.get(INSTANCES, id), null))
-                                        .toList())
-                                .build())
+                        InstanceLaunches::runResponse)
                 .creates(Ec2Resources.INSTANCE, _ -> "*")
                 .tagsIn("TagSpecifications.Tags")
                 .idempotentBy("ClientToken")
@@ -79,19 +74,33 @@ final class InstanceLaunches {
                         TerminateInstancesRequest.class,
                         "InstanceIds! Force SkipOsShutdown",
                         (edit, request) -> terminate(edit, request, hosts),
-                        (scope, ids) -> TerminateInstancesResponse.builder()
-                                .terminatingInstances(ids.stream()
-                                        .map(id -> InstanceStateChange.builder()
-                                                .instanceId(id)
-                                                .currentState(scope.get(INSTANCES, id)
-                                                        .model()
-                                                        .instance()
-                                                        .state())
-                                                .build())
-                                        .toList())
-                                .build())
+                        InstanceLaunches::terminateResponse)
                 .on(Ec2Resources.INSTANCE)
                 .withoutEffect("Force", "SkipOsShutdown");
+    }
+
+    private static RunInstancesResponse runResponse(Scope scope, List<String> ids) {
+        return RunInstancesResponse.builder()
+                .reservationId(Ec2Ids.derive("r", ids.getFirst()))
+                .ownerId(scope.account())
+                .instances(ids.stream()
+                        .map(id -> Instances.render(scope.get(INSTANCES, id), null))
+                        .toList())
+                .build();
+    }
+
+    private static TerminateInstancesResponse terminateResponse(Scope scope, List<String> ids) {
+        return TerminateInstancesResponse.builder()
+                .terminatingInstances(
+                        ids.stream().map(id -> stateChange(scope, id)).toList())
+                .build();
+    }
+
+    private static InstanceStateChange stateChange(Scope scope, String id) {
+        return InstanceStateChange.builder()
+                .instanceId(id)
+                .currentState(scope.get(INSTANCES, id).model().instance().state())
+                .build();
     }
 
     private static void run(Edit edit, RunInstancesRequest request) {
@@ -201,18 +210,18 @@ final class InstanceLaunches {
         boolean isPublic = (Boolean) RequestMembers.values(data, "NetworkInterfaces.AssociatePublicIpAddress").stream()
                 .findFirst()
                 .orElse(subnet.model().mapPublicIpOnLaunch());
+        var association = isPublic
+                ? InstanceNetworkInterfaceAssociation.builder()
+                        .ipOwnerId("amazon")
+                        .build()
+                : null;
         var primary = InstanceNetworkInterface.builder()
                 .networkInterfaceId(Ec2Ids.derive("eni", id))
                 .subnetId(subnet.id())
                 .groups(groups)
                 .sourceDestCheck(true)
                 .attachment(link -> link.deviceIndex(0).deleteOnTermination(true))
-                .association(
-                        isPublic
-                                ? InstanceNetworkInterfaceAssociation.builder()
-                                        .ipOwnerId("amazon")
-                                        .build()
-                                : null)
+                .association(association)
                 .build();
         Instance.Builder instance = ModelCopy.into(
                 Instance.builder().ebsOptimized(false),
@@ -221,19 +230,7 @@ final class InstanceLaunches {
                         .networkInterfaces(List.of())
                         .blockDeviceMappings(List.of())
                         .build());
-        String profile = RequestMembers.text(data, "IamInstanceProfile.Name");
-        instance.iamInstanceProfile(
-                profile.isEmpty()
-                                && RequestMembers.text(data, "IamInstanceProfile.Arn")
-                                        .isEmpty()
-                        ? null
-                        : IamInstanceProfile.builder()
-                                .arn(
-                                        profile.isEmpty()
-                                                ? data.iamInstanceProfile().arn()
-                                                : "arn:aws:iam::%s:instance-profile/%s"
-                                                        .formatted(scope.account(), profile))
-                                .build());
+        instance.iamInstanceProfile(instanceProfile(scope, data));
         return instance.instanceId(id)
                 .vpcId(subnet.model().vpcId())
                 .subnetId(subnet.id())
@@ -250,6 +247,18 @@ final class InstanceLaunches {
                                         data.placement(),
                                         LaunchTemplatePlacement.builder().build()))
                         .availabilityZone(subnet.model().availabilityZone()));
+    }
+
+    private static @Nullable IamInstanceProfile instanceProfile(Scope scope, ResponseLaunchTemplateData data) {
+        String name = RequestMembers.text(data, "IamInstanceProfile.Name");
+        if (name.isEmpty()
+                && RequestMembers.text(data, "IamInstanceProfile.Arn").isEmpty()) {
+            return null;
+        }
+        String arn = name.isEmpty()
+                ? data.iamInstanceProfile().arn()
+                : "arn:aws:iam::%s:instance-profile/%s".formatted(scope.account(), name);
+        return IamInstanceProfile.builder().arn(arn).build();
     }
 
     private static void terminate(Edit edit, TerminateInstancesRequest request, InstanceSource hosts) {

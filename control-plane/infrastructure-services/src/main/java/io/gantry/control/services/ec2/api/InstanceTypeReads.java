@@ -73,15 +73,18 @@ final class InstanceTypeReads {
         var page = OFFERINGS.page(
                 request,
                 InstanceTypes.ALL.keySet().stream()
-                        .flatMap(type -> locations.stream()
-                                .map(location -> InstanceTypeOffering.builder()
-                                        .instanceType(type)
-                                        .locationType(kind)
-                                        .location(location)
-                                        .build())));
+                        .flatMap(type -> locations.stream().map(location -> offering(kind, type, location))));
         return DescribeInstanceTypeOfferingsResponse.builder()
                 .instanceTypeOfferings(page.rows())
                 .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static InstanceTypeOffering offering(String locationType, String type, String location) {
+        return InstanceTypeOffering.builder()
+                .instanceType(type)
+                .locationType(locationType)
+                .location(location)
                 .build();
     }
 }

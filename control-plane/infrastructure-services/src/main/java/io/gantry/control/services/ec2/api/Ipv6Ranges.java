@@ -51,9 +51,7 @@ final class Ipv6Ranges {
                         "VpcId!",
                         "eigw",
                         Ipv6Ranges::createGateway,
-                        (scope, id) -> CreateEgressOnlyInternetGatewayResponse.builder()
-                                .egressOnlyInternetGateway(GATEWAYS.one(scope, id))
-                                .build())
+                        Ipv6Ranges::createGatewayResponse)
                 .alsoNeeds(Ec2Resources.onIds("VpcId"));
         ec2.writes(
                         DeleteEgressOnlyInternetGatewayRequest.class,
@@ -71,25 +69,36 @@ final class Ipv6Ranges {
         ec2.writes(
                         AssociateSubnetCidrBlockRequest.class,
                         "SubnetId! Ipv6CidrBlock!",
-                        (edit, request) -> edit.update(
-                                SUBNETS,
-                                edit.result(request.subnetId()),
-                                subnet -> withRange(edit.scope(), request.subnetId(), subnet, request.ipv6CidrBlock())),
-                        (scope, ids) -> AssociateSubnetCidrBlockResponse.builder()
-                                .subnetId(ids.getFirst())
-                                .ipv6CidrBlockAssociation(
-                                        scope
-                                                .get(SUBNETS, ids.getFirst())
-                                                .model()
-                                                .ipv6CidrBlockAssociationSet()
-                                                .stream()
-                                                .findFirst()
-                                                .orElse(null))
-                                .build())
+                        Ipv6Ranges::associate,
+                        Ipv6Ranges::associateResponse)
                 .on(SUBNET)
                 .withoutEffectBecause(REASON, "Ipv6CidrBlock");
         ec2.writes(DisassociateSubnetCidrBlockRequest.class, "AssociationId!", Ipv6Ranges::disassociate)
                 .on(SUBNET, Ec2Resources.byAssociation(SUBNET, Ipv6Ranges::associationIds));
+    }
+
+    private static CreateEgressOnlyInternetGatewayResponse createGatewayResponse(Scope scope, String id) {
+        return CreateEgressOnlyInternetGatewayResponse.builder()
+                .egressOnlyInternetGateway(GATEWAYS.one(scope, id))
+                .build();
+    }
+
+    private static void associate(Edit edit, AssociateSubnetCidrBlockRequest request) {
+        edit.update(
+                SUBNETS,
+                edit.result(request.subnetId()),
+                subnet -> withRange(edit.scope(), request.subnetId(), subnet, request.ipv6CidrBlock()));
+    }
+
+    private static AssociateSubnetCidrBlockResponse associateResponse(Scope scope, List<String> ids) {
+        SubnetIpv6CidrBlockAssociation association =
+                scope.get(SUBNETS, ids.getFirst()).model().ipv6CidrBlockAssociationSet().stream()
+                        .findFirst()
+                        .orElse(null);
+        return AssociateSubnetCidrBlockResponse.builder()
+                .subnetId(ids.getFirst())
+                .ipv6CidrBlockAssociation(association)
+                .build();
     }
 
     private static void createGateway(Edit edit, CreateEgressOnlyInternetGatewayRequest request, String id) {

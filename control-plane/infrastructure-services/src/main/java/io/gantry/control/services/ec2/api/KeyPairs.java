@@ -58,18 +58,25 @@ final class KeyPairs {
         ec2.writes(
                         ImportKeyPairRequest.class,
                         "KeyName! PublicKeyMaterial!",
-                        (edit, request) -> store(
-                                edit,
-                                request.keyName(),
-                                new String(request.publicKeyMaterial().asByteArray(), StandardCharsets.UTF_8).strip()),
-                        (scope, ids) -> ModelCopy.into(
-                                        ImportKeyPairResponse.builder(), render(scope.get(KEY_PAIRS, ids.getFirst())))
-                                .build())
+                        KeyPairs::importKeyPair,
+                        KeyPairs::importResponse)
                 .creates(KEY_PAIR)
                 .tagsIn("TagSpecifications.Tags");
         ec2.writes(DeleteKeyPairRequest.class, "KeyName KeyPairId", KeyPairs::delete)
                 .on(KEY_PAIR);
         ec2.reads(DescribeKeyPairsRequest.class, "KeyNames KeyPairIds IncludePublicKey", KeyPairs::describe);
+    }
+
+    private static void importKeyPair(Edit edit, ImportKeyPairRequest request) {
+        store(
+                edit,
+                request.keyName(),
+                new String(request.publicKeyMaterial().asByteArray(), StandardCharsets.UTF_8).strip());
+    }
+
+    private static ImportKeyPairResponse importResponse(Scope scope, List<String> ids) {
+        return ModelCopy.into(ImportKeyPairResponse.builder(), render(scope.get(KEY_PAIRS, ids.getFirst())))
+                .build();
     }
 
     private static SdkPojo create(RequestContext context, CreateKeyPairRequest request) {

@@ -62,15 +62,7 @@ final class NetworkAcls {
     private NetworkAcls() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(
-                        CreateNetworkAclRequest.class,
-                        "VpcId!",
-                        "acl",
-                        (edit, request, id) -> edit.create(VpcRows.networkAcl(
-                                id, edit.scope().get(VPCS, request.vpcId()).id(), false)),
-                        (scope, id) -> CreateNetworkAclResponse.builder()
-                                .networkAcl(LISTING.one(scope, id))
-                                .build())
+        ec2.creates(CreateNetworkAclRequest.class, "VpcId!", "acl", NetworkAcls::create, NetworkAcls::createResponse)
                 .alsoNeeds(onIds("VpcId"));
         ec2.writes(DeleteNetworkAclRequest.class, "NetworkAclId!", NetworkAcls::delete)
                 .on(NETWORK_ACL);
@@ -104,6 +96,17 @@ final class NetworkAcls {
                                 .build())
                 .on(NETWORK_ACL)
                 .on(NETWORK_ACL, byAssociation(NETWORK_ACL, NetworkAcls::associationIds));
+    }
+
+    private static void create(Edit edit, CreateNetworkAclRequest request, String id) {
+        edit.create(
+                VpcRows.networkAcl(id, edit.scope().get(VPCS, request.vpcId()).id(), false));
+    }
+
+    private static CreateNetworkAclResponse createResponse(Scope scope, String id) {
+        return CreateNetworkAclResponse.builder()
+                .networkAcl(LISTING.one(scope, id))
+                .build();
     }
 
     private static void replaceNetworkAclEntry(Edit edit, ReplaceNetworkAclEntryRequest request) {

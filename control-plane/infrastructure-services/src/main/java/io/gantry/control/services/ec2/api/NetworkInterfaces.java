@@ -82,14 +82,7 @@ final class NetworkInterfaces {
                 .vpcId(eni.vpcId())
                 .subnetId(eni.subnetId())
                 .availabilityZone(scope.get(SUBNETS, eni.subnetId()).model().availabilityZone())
-                .description((eni.ofNatGateway()
-                                ? "Interface for NAT Gateway "
-                                : eni.ofLoadBalancer()
-                                        ? "Interface for load balancer node "
-                                        : eni.ofMountTarget()
-                                                ? "Interface for EFS mount target "
-                                                : "Interface for ECS task ")
-                        + eni.owner())
+                .description(descriptionPrefix(eni) + eni.owner())
                 .interfaceType(eni.ofNatGateway() ? "nat_gateway" : "interface")
                 .status(NetworkInterfaceStatus.IN_USE)
                 .requesterManaged(true)
@@ -101,12 +94,26 @@ final class NetworkInterfaces {
                 .association(association)
                 .attachment(attachment)
                 .groups(eni.groups().stream()
-                        .map(id -> GroupIdentifier.builder()
-                                .groupId(id)
-                                .groupName(scope.get(GROUPS, id).model().groupName())
-                                .build())
+                        .map(id -> groupIdentifier(scope, id))
                         .toList())
                 .tagSet(Tags.of(row))
+                .build();
+    }
+
+    private static String descriptionPrefix(TaskInterface eni) {
+        if (eni.ofNatGateway()) {
+            return "Interface for NAT Gateway ";
+        }
+        if (eni.ofLoadBalancer()) {
+            return "Interface for load balancer node ";
+        }
+        return eni.ofMountTarget() ? "Interface for EFS mount target " : "Interface for ECS task ";
+    }
+
+    private static GroupIdentifier groupIdentifier(Scope scope, String id) {
+        return GroupIdentifier.builder()
+                .groupId(id)
+                .groupName(scope.get(GROUPS, id).model().groupName())
                 .build();
     }
 }

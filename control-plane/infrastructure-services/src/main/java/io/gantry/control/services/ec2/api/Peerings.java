@@ -61,44 +61,18 @@ final class Peerings {
                         "VpcId! PeerVpcId!",
                         "pcx",
                         Peerings::create,
-                        (scope, id) -> CreateVpcPeeringConnectionResponse.builder()
-                                .vpcPeeringConnection(LISTING.one(scope, id))
-                                .build())
+                        Peerings::createResponse)
                 .alsoNeeds(onIds("VpcId"))
                 .restricts("PeerOwnerId", "the caller's account")
                 .restricts("PeerRegion", "the caller's region");
         ec2.writes(
                         AcceptVpcPeeringConnectionRequest.class,
                         "VpcPeeringConnectionId!",
-                        (edit, request) -> edit.update(
-                                PEERINGS,
-                                edit.result(request.vpcPeeringConnectionId()),
-                                each -> each.toBuilder()
-                                        .status(status -> status.code("active").message("Active"))
-                                        .build()),
-                        (scope, ids) -> AcceptVpcPeeringConnectionResponse.builder()
-                                .vpcPeeringConnection(LISTING.one(scope, ids.getFirst()))
-                                .build())
+                        Peerings::accept,
+                        Peerings::acceptResponse)
                 .on(PEERING)
-                .on(
-                        VPC,
-                        (scope, request) -> Optional.ofNullable(
-                                        PEERING.find(scope, RequestMembers.text(request, "VpcPeeringConnectionId")))
-                                .map(row -> row.model().accepterVpcInfo().vpcId())
-                                .stream()
-                                .toList());
-        ec2.writes(
-                        ModifyVpcPeeringConnectionOptionsRequest.class,
-                        "VpcPeeringConnectionId!",
-                        (edit, request) -> edit.update(
-                                PEERINGS,
-                                request.vpcPeeringConnectionId(),
-                                each -> each.toBuilder()
-                                        .requesterVpcInfo(withOptions(
-                                                each.requesterVpcInfo(), request.requesterPeeringConnectionOptions()))
-                                        .accepterVpcInfo(withOptions(
-                                                each.accepterVpcInfo(), request.accepterPeeringConnectionOptions()))
-                                        .build()))
+                .on(VPC, Peerings::accepterVpcIds);
+        ec2.writes(ModifyVpcPeeringConnectionOptionsRequest.class, "VpcPeeringConnectionId!", Peerings::modifyOptions)
                 .on(PEERING)
                 .withoutEffect("RequesterPeeringConnectionOptions", "AccepterPeeringConnectionOptions");
         ec2.writes(
@@ -111,6 +85,47 @@ final class Peerings {
                 "VpcPeeringConnectionIds",
                 LISTING,
                 "VpcPeeringConnections");
+    }
+
+    private static CreateVpcPeeringConnectionResponse createResponse(Scope scope, String id) {
+        return CreateVpcPeeringConnectionResponse.builder()
+                .vpcPeeringConnection(LISTING.one(scope, id))
+                .build();
+    }
+
+    private static void accept(Edit edit, AcceptVpcPeeringConnectionRequest request) {
+        edit.update(
+                PEERINGS,
+                edit.result(request.vpcPeeringConnectionId()),
+                each -> each.toBuilder()
+                        .status(status -> status.code("active").message("Active"))
+                        .build());
+    }
+
+    private static AcceptVpcPeeringConnectionResponse acceptResponse(Scope scope, List<String> ids) {
+        return AcceptVpcPeeringConnectionResponse.builder()
+                .vpcPeeringConnection(LISTING.one(scope, ids.getFirst()))
+                .build();
+    }
+
+    private static List<String> accepterVpcIds(
+            io.gantry.control.aws.Scope scope, AcceptVpcPeeringConnectionRequest request) {
+        return Optional.ofNullable(PEERING.find(scope, RequestMembers.text(request, "VpcPeeringConnectionId")))
+                .map(row -> row.model().accepterVpcInfo().vpcId())
+                .stream()
+                .toList();
+    }
+
+    private static void modifyOptions(Edit edit, ModifyVpcPeeringConnectionOptionsRequest request) {
+        edit.update(
+                PEERINGS,
+                request.vpcPeeringConnectionId(),
+                each -> each.toBuilder()
+                        .requesterVpcInfo(
+                                withOptions(each.requesterVpcInfo(), request.requesterPeeringConnectionOptions()))
+                        .accepterVpcInfo(
+                                withOptions(each.accepterVpcInfo(), request.accepterPeeringConnectionOptions()))
+                        .build());
     }
 
     private static void create(Edit edit, CreateVpcPeeringConnectionRequest request, String id) {

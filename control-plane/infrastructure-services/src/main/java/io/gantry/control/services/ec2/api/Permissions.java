@@ -147,10 +147,7 @@ final class Permissions {
                 .ipProtocol(first.ipProtocol())
                 .prefixListIds(rules.stream()
                         .filter(rule -> rule.prefixListId() != null)
-                        .map(rule -> PrefixListId.builder()
-                                .prefixListId(rule.prefixListId())
-                                .description(rule.description())
-                                .build())
+                        .map(Permissions::prefixListId)
                         .toList());
         if (Character.isLetter(first.ipProtocol().charAt(0))) {
             permission.fromPort(first.fromPort()).toPort(first.toPort());
@@ -158,26 +155,45 @@ final class Permissions {
         return permission
                 .ipRanges(rules.stream()
                         .filter(rule -> rule.cidrIpv4() != null)
-                        .map(rule -> IpRange.builder()
-                                .cidrIp(rule.cidrIpv4())
-                                .description(rule.description())
-                                .build())
+                        .map(Permissions::ipv4Range)
                         .toList())
                 .ipv6Ranges(rules.stream()
                         .filter(rule -> rule.cidrIpv6() != null)
-                        .map(rule -> Ipv6Range.builder()
-                                .cidrIpv6(rule.cidrIpv6())
-                                .description(rule.description())
-                                .build())
+                        .map(Permissions::ipv6Range)
                         .toList())
                 .userIdGroupPairs(rules.stream()
                         .filter(rule -> rule.referencedGroupInfo() != null)
-                        .map(rule -> UserIdGroupPair.builder()
-                                .userId(account)
-                                .groupId(rule.referencedGroupInfo().groupId())
-                                .description(rule.description())
-                                .build())
+                        .map(rule -> groupPair(account, rule))
                         .toList())
+                .build();
+    }
+
+    private static PrefixListId prefixListId(SecurityGroupRule rule) {
+        return PrefixListId.builder()
+                .prefixListId(rule.prefixListId())
+                .description(rule.description())
+                .build();
+    }
+
+    private static IpRange ipv4Range(SecurityGroupRule rule) {
+        return IpRange.builder()
+                .cidrIp(rule.cidrIpv4())
+                .description(rule.description())
+                .build();
+    }
+
+    private static Ipv6Range ipv6Range(SecurityGroupRule rule) {
+        return Ipv6Range.builder()
+                .cidrIpv6(rule.cidrIpv6())
+                .description(rule.description())
+                .build();
+    }
+
+    private static UserIdGroupPair groupPair(String account, SecurityGroupRule rule) {
+        return UserIdGroupPair.builder()
+                .userId(account)
+                .groupId(rule.referencedGroupInfo().groupId())
+                .description(rule.description())
                 .build();
     }
 }

@@ -143,21 +143,24 @@ final class Routes {
     /** The local routes of the VPC, then the stored ones. */
     static List<Route> render(Scope scope, RouteTable table) {
         return Stream.concat(
-                        scope.get(VPCS, table.vpcId()).model().cidrs().stream()
-                                .map(cidr -> Route.builder()
-                                        .destinationCidrBlock(cidr)
-                                        .gatewayId("local")
-                                        .origin(RouteOrigin.CREATE_ROUTE_TABLE)
-                                        .state(RouteState.ACTIVE)
-                                        .build()),
-                        table.routes().stream()
-                                .map(route -> route.toBuilder()
-                                        .origin(RouteOrigin.CREATE_ROUTE)
-                                        .state(
-                                                Routing.isActive(scope.view(), table.vpcId(), route)
-                                                        ? RouteState.ACTIVE
-                                                        : RouteState.BLACKHOLE)
-                                        .build()))
+                        scope.get(VPCS, table.vpcId()).model().cidrs().stream().map(Routes::localRoute),
+                        table.routes().stream().map(route -> withOriginAndState(scope, table, route)))
                 .toList();
+    }
+
+    private static Route localRoute(String cidr) {
+        return Route.builder()
+                .destinationCidrBlock(cidr)
+                .gatewayId("local")
+                .origin(RouteOrigin.CREATE_ROUTE_TABLE)
+                .state(RouteState.ACTIVE)
+                .build();
+    }
+
+    private static Route withOriginAndState(Scope scope, RouteTable table, Route route) {
+        return route.toBuilder()
+                .origin(RouteOrigin.CREATE_ROUTE)
+                .state(Routing.isActive(scope.view(), table.vpcId(), route) ? RouteState.ACTIVE : RouteState.BLACKHOLE)
+                .build();
     }
 }

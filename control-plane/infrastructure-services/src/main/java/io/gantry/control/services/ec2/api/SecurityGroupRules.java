@@ -215,17 +215,16 @@ final class SecurityGroupRules {
                 .prefixListIds(text(flat, "PrefixListId")
                         .map(id -> PrefixListId.builder().prefixListId(id).build())
                         .toList())
-                .userIdGroupPairs(Stream.concat(
-                                text(flat, "ReferencedGroupId")
-                                        .map(id -> UserIdGroupPair.builder()
-                                                .groupId(id)
-                                                .build()),
-                                text(flat, "SourceSecurityGroupName")
-                                        .map(name -> UserIdGroupPair.builder()
-                                                .groupName(name)
-                                                .build()))
-                        .toList())
+                .userIdGroupPairs(groupPairs(flat))
                 .build();
+    }
+
+    private static List<UserIdGroupPair> groupPairs(SdkPojo flat) {
+        Stream<UserIdGroupPair> byId = text(flat, "ReferencedGroupId")
+                .map(id -> UserIdGroupPair.builder().groupId(id).build());
+        Stream<UserIdGroupPair> byName = text(flat, "SourceSecurityGroupName")
+                .map(name -> UserIdGroupPair.builder().groupName(name).build());
+        return Stream.concat(byId, byName).toList();
     }
 
     private static Stream<String> text(SdkPojo structure, String member) {

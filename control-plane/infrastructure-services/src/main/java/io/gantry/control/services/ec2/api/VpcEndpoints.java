@@ -56,9 +56,7 @@ final class VpcEndpoints {
                         "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds" + SETTINGS,
                         "vpce",
                         VpcEndpoints::create,
-                        (scope, id) -> CreateVpcEndpointResponse.builder()
-                                .vpcEndpoint(LISTING.one(scope, id))
-                                .build())
+                        VpcEndpoints::createResponse)
                 .alsoNeeds(onIds("VpcId", "SubnetIds", "RouteTableIds", "SecurityGroupIds"))
                 .withoutEffect(
                         "PolicyDocument",
@@ -91,14 +89,22 @@ final class VpcEndpoints {
                         DeleteVpcEndpointsRequest.class,
                         "VpcEndpointIds!",
                         VpcEndpoints::delete,
-                        (_, missing) -> DeleteVpcEndpointsResponse.builder()
-                                .unsuccessful(missing.stream()
-                                        .map(VpcEndpoints::notFound)
-                                        .toList())
-                                .build())
+                        (_, missing) -> deleteResponse(missing))
                 .on(ENDPOINT);
         ec2.reads(DescribeVpcEndpointServicesRequest.class, "ServiceNames", EndpointServices::describe);
         ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
+    }
+
+    private static CreateVpcEndpointResponse createResponse(Scope scope, String id) {
+        return CreateVpcEndpointResponse.builder()
+                .vpcEndpoint(LISTING.one(scope, id))
+                .build();
+    }
+
+    private static DeleteVpcEndpointsResponse deleteResponse(List<String> missing) {
+        return DeleteVpcEndpointsResponse.builder()
+                .unsuccessful(missing.stream().map(VpcEndpoints::notFound).toList())
+                .build();
     }
 
     private static void modifyVpcEndpoint(Edit edit, ModifyVpcEndpointRequest request) {

@@ -254,11 +254,7 @@ final class Vpcs {
                             "OperationNotPermitted",
                             "The primary CIDR block of a VPC cannot be disassociated.");
                     Ec2Errors.require(
-                            edit.scope()
-                                    .inVpc(SUBNETS, row.id())
-                                    .noneMatch(subnet -> IpRange.ipv4(cidr)
-                                            .contains(
-                                                    IpRange.ipv4(subnet.model().cidrBlock()))),
+                            hasNoSubnetIn(edit, row, cidr),
                             "InvalidCidrBlock.InUse",
                             "The CIDR '" + cidr + "' has subnets.");
                     edit.update(
@@ -272,6 +268,13 @@ final class Vpcs {
         throw AwsErrors.of(
                 "InvalidVpcCidrBlockAssociationID.NotFound",
                 "The association ID '" + request.associationId() + "' does not exist");
+    }
+
+    private static boolean hasNoSubnetIn(Edit edit, Resource<VpcConfig> vpc, String cidr) {
+        return edit.scope()
+                .inVpc(SUBNETS, vpc.id())
+                .noneMatch(subnet ->
+                        IpRange.ipv4(cidr).contains(IpRange.ipv4(subnet.model().cidrBlock())));
     }
 
     static String associationId(String vpcId, String cidr) {

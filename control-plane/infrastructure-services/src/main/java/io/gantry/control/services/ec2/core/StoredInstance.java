@@ -27,14 +27,10 @@ public record StoredInstance(Instance instance, ResponseLaunchTemplateData data)
         };
         Instance.Builder next = instance.toBuilder()
                 .state(InstanceState.builder().name(state).code(code).build());
-        return new StoredInstance(
-                (reason == null
-                                ? next
-                                : next.stateReason(StateReason.builder()
-                                        .code("Gantry")
-                                        .message(reason)
-                                        .build()))
-                        .build(),
-                data);
+        if (reason != null) {
+            next.stateReason(
+                    StateReason.builder().code("Gantry").message(reason).build());
+        }
+        return new StoredInstance(next.build(), data);
     }
 }

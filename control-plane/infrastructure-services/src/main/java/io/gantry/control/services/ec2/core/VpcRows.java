@@ -38,24 +38,18 @@ public final class VpcRows {
                 .routeTableAssociationId(Ec2Ids.derive("rtbassoc", id))
                 .build();
         String group = defaultGroupId(id);
+        var mainTable =
+                RouteTable.builder().vpcId(id).routes(routes).associations(main).build();
+        SecurityGroupRule allowOwnGroup = allTraffic(group)
+                .isEgress(false)
+                .referencedGroupInfo(peer -> peer.groupId(group))
+                .build();
         return List.of(
                 vpc,
-                inVpc(
-                        id,
-                        table,
-                        RouteTable.builder()
-                                .vpcId(id)
-                                .routes(routes)
-                                .associations(main)
-                                .build()),
+                inVpc(id, table, mainTable),
                 networkAcl(defaultAclId(id), id, true),
                 group(group, id, "default", "default VPC security group"),
-                rule(
-                        Ec2Ids.derive("sgr", group + "/in"),
-                        allTraffic(group)
-                                .isEgress(false)
-                                .referencedGroupInfo(peer -> peer.groupId(group))
-                                .build()),
+                rule(Ec2Ids.derive("sgr", group + "/in"), allowOwnGroup),
                 defaultEgress(group));
     }
 

@@ -183,15 +183,14 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
         long first = 0;
         try (var out = new GZIPOutputStream(bytes)) {
             while (bytes.size() < MAX_OBJECT_BYTES) {
-                var page = call(
-                        GetLogEventsRequest.builder()
-                                .logGroupName(S3AccessLogs.GROUP)
-                                .logStreamName(stream)
-                                .startFromHead(true)
-                                .endTime(endMillis)
-                                .nextToken(token.isEmpty() ? null : token)
-                                .build(),
-                        GetLogEventsResponse.class);
+                var request = GetLogEventsRequest.builder()
+                        .logGroupName(S3AccessLogs.GROUP)
+                        .logStreamName(stream)
+                        .startFromHead(true)
+                        .endTime(endMillis)
+                        .nextToken(token.isEmpty() ? null : token)
+                        .build();
+                var page = call(request, GetLogEventsResponse.class);
                 for (var event : page.events()) {
                     first = first == 0 ? event.timestamp() : first;
                     out.write((event.message() + '\n').getBytes(StandardCharsets.UTF_8));

@@ -56,18 +56,7 @@ final class ConditionValidator {
 
     private RuleCondition condition(RuleCondition condition) {
         String field = String.valueOf(condition.field());
-        INVALID.unless(
-                Stream.of(
-                                        condition.hostHeaderConfig(),
-                                        condition.pathPatternConfig(),
-                                        condition.httpHeaderConfig(),
-                                        condition.httpRequestMethodConfig(),
-                                        condition.queryStringConfig(),
-                                        condition.sourceIpConfig())
-                                .filter(Objects::nonNull)
-                                .count()
-                        <= 1,
-                "A condition can have only the configuration of its field");
+        INVALID.unless(countConfigurations(condition) <= 1, "A condition can have only the configuration of its field");
         int before = values;
         RuleCondition.Builder result = RuleCondition.builder().field(field);
         switch (field) {
@@ -92,6 +81,18 @@ final class ConditionValidator {
         }
         INVALID.unless(values > before, "A '%s' condition must have a value".formatted(field));
         return result.build();
+    }
+
+    private static long countConfigurations(RuleCondition condition) {
+        return Stream.of(
+                        condition.hostHeaderConfig(),
+                        condition.pathPatternConfig(),
+                        condition.httpHeaderConfig(),
+                        condition.httpRequestMethodConfig(),
+                        condition.queryStringConfig(),
+                        condition.sourceIpConfig())
+                .filter(Objects::nonNull)
+                .count();
     }
 
     private static <T> T present(T config, String field) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateListenerRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateListenerResponse;
@@ -124,21 +125,23 @@ final class Listeners {
                 "One default certificate must be specified for %s listeners".formatted(listener.protocol()));
         return listener.toBuilder()
                 .sslPolicy(tls ? SslPolicies.resolve(listener.sslPolicy()) : null)
-                .certificates(
-                        tls
-                                ? List.of(Certificate.builder()
-                                        .certificateArn(ListenerCertificates.arnOf(
-                                                listener.certificates().getFirst()))
-                                        .build())
-                                : null)
-                .mutualAuthentication(
-                        listener.protocol() == ProtocolEnum.HTTPS
-                                ? MutualAuthenticationAttributes.builder()
-                                        .mode("off")
-                                        .build()
-                                : null)
+                .certificates(tls ? defaultCertificates(listener) : null)
+                .mutualAuthentication(mutualAuthentication(listener))
                 .defaultActions(ActionValidator.normalize(listener.defaultActions(), listener))
                 .build();
+    }
+
+    private static List<Certificate> defaultCertificates(Listener listener) {
+        return List.of(Certificate.builder()
+                .certificateArn(
+                        ListenerCertificates.arnOf(listener.certificates().getFirst()))
+                .build());
+    }
+
+    private static @Nullable MutualAuthenticationAttributes mutualAuthentication(Listener listener) {
+        return listener.protocol() == ProtocolEnum.HTTPS
+                ? MutualAuthenticationAttributes.builder().mode("off").build()
+                : null;
     }
 
     private static void validateAlpn(Listener listener) {

@@ -110,14 +110,18 @@ public final class BalancerConfigs {
                         view, group.targetGroupArn(), Attributes.withDefaults(Attributes.of(group), row.attributes())),
                 healthCheck(group),
                 Targets.ofGroup(view, group.targetGroupArn())
-                        .map(target -> new TargetGroupConfig.Target(
-                                target.registrationKey(),
-                                target.address(),
-                                target.port(),
-                                target.inVpc(),
-                                target.health() == TargetRow.Health.DRAINING,
-                                target.health() == TargetRow.Health.HEALTHY))
+                        .map(BalancerConfigs::target)
                         .toList());
+    }
+
+    private static TargetGroupConfig.Target target(TargetRow target) {
+        return new TargetGroupConfig.Target(
+                target.registrationKey(),
+                target.address(),
+                target.port(),
+                target.inVpc(),
+                target.health() == TargetRow.Health.DRAINING,
+                target.health() == TargetRow.Health.HEALTHY);
     }
 
     private static TargetGroupConfig.HealthCheck healthCheck(TargetGroup group) {

@@ -134,26 +134,38 @@ final class Policies {
         var response = ListEntitiesForPolicyResponse.builder()
                 .policyUsers(page.rows().stream()
                         .filter(IamUser.class::isInstance)
-                        .map(user -> PolicyUser.builder()
-                                .userName(user.name())
-                                .userId(user.uniqueId())
-                                .build())
+                        .map(Policies::policyUser)
                         .toList())
                 .policyGroups(page.rows().stream()
                         .filter(IamGroup.class::isInstance)
-                        .map(group -> PolicyGroup.builder()
-                                .groupName(group.name())
-                                .groupId(group.uniqueId())
-                                .build())
+                        .map(Policies::policyGroup)
                         .toList())
                 .policyRoles(page.rows().stream()
                         .filter(IamRole.class::isInstance)
-                        .map(role -> PolicyRole.builder()
-                                .roleName(role.name())
-                                .roleId(role.uniqueId())
-                                .build())
+                        .map(Policies::policyRole)
                         .toList());
         return iam.paged(response, page);
+    }
+
+    private static PolicyUser policyUser(PolicyHolder<?> user) {
+        return PolicyUser.builder()
+                .userName(user.name())
+                .userId(user.uniqueId())
+                .build();
+    }
+
+    private static PolicyGroup policyGroup(PolicyHolder<?> group) {
+        return PolicyGroup.builder()
+                .groupName(group.name())
+                .groupId(group.uniqueId())
+                .build();
+    }
+
+    private static PolicyRole policyRole(PolicyHolder<?> role) {
+        return PolicyRole.builder()
+                .roleName(role.name())
+                .roleId(role.uniqueId())
+                .build();
     }
 
     private static void delete(IamCall iam, DeletePolicyRequest request) {

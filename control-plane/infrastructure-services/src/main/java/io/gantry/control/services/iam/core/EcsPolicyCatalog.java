@@ -86,21 +86,24 @@ final class EcsPolicyCatalog {
     private static List<ManagedPolicy> taskAndInstanceRoles() {
         return List.of(
                 policy("service-role/AmazonECSTaskExecutionRolePolicy", Allow.of(PULL_AND_LOG)),
-                policy(
-                        "service-role/AmazonEC2ContainerServiceforEC2Role",
-                        Allow.of(
-                                "ec2:DescribeTags ecs:CreateCluster DeregisterContainerInstance DiscoverPollEndpoint Poll",
-                                "RegisterContainerInstance StartTelemetrySession UpdateContainerInstancesState Submit*",
-                                PULL_AND_LOG),
-                        Allow.of("ecs:TagResource")
-                                .when("StringEquals", "ecs:CreateAction", "CreateCluster RegisterContainerInstance"),
-                        Allow.of("ecs:ListTagsForResource")
-                                .on("arn:aws:ecs:*:*:container-instance/* arn:aws:ecs:*:*:task/*")),
+                containerInstanceRole(),
                 policy(
                         "service-role/AmazonEC2ContainerServiceEventsRole",
                         Allow.of("ecs:RunTask"),
                         PASS_TO_TASKS,
                         Allow.of("ecs:TagResource").when("StringEquals", "ecs:CreateAction", "RunTask")));
+    }
+
+    private static ManagedPolicy containerInstanceRole() {
+        return policy(
+                "service-role/AmazonEC2ContainerServiceforEC2Role",
+                Allow.of(
+                        "ec2:DescribeTags ecs:CreateCluster DeregisterContainerInstance DiscoverPollEndpoint Poll",
+                        "RegisterContainerInstance StartTelemetrySession UpdateContainerInstancesState Submit*",
+                        PULL_AND_LOG),
+                Allow.of("ecs:TagResource")
+                        .when("StringEquals", "ecs:CreateAction", "CreateCluster RegisterContainerInstance"),
+                Allow.of("ecs:ListTagsForResource").on("arn:aws:ecs:*:*:container-instance/* arn:aws:ecs:*:*:task/*"));
     }
 
     private static List<ManagedPolicy> serviceRoles() {
@@ -116,18 +119,22 @@ final class EcsPolicyCatalog {
                         Allow.of(
                                 "ecs:DescribeServices UpdateService",
                                 "cloudwatch:PutMetricAlarm DescribeAlarms GetMetricData DeleteAlarms")),
-                policy(
-                        "aws-service-role/AmazonECSServiceRolePolicy",
-                        Allow.of(
-                                "ec2:AttachNetworkInterface CreateNetworkInterface CreateNetworkInterfacePermission",
-                                "DeleteNetworkInterface DeleteNetworkInterfacePermission Describe* DetachNetworkInterface",
-                                TARGETS,
-                                "route53:ChangeResourceRecordSets CreateHealthCheck DeleteHealthCheck Get* List* UpdateHealthCheck",
-                                "servicediscovery:DeregisterInstance Get* List* RegisterInstance UpdateInstanceCustomHealthStatus",
-                                "autoscaling:Describe*"),
-                        Allow.of(
-                                        "logs:CreateLogGroup DescribeLogGroups PutRetentionPolicy CreateLogStream DescribeLogStreams PutLogEvents")
-                                .on("arn:aws:logs:*:*:log-group:/aws/ecs/*")));
+                ecsServiceRolePolicy());
+    }
+
+    private static ManagedPolicy ecsServiceRolePolicy() {
+        return policy(
+                "aws-service-role/AmazonECSServiceRolePolicy",
+                Allow.of(
+                        "ec2:AttachNetworkInterface CreateNetworkInterface CreateNetworkInterfacePermission",
+                        "DeleteNetworkInterface DeleteNetworkInterfacePermission Describe* DetachNetworkInterface",
+                        TARGETS,
+                        "route53:ChangeResourceRecordSets CreateHealthCheck DeleteHealthCheck Get* List* UpdateHealthCheck",
+                        "servicediscovery:DeregisterInstance Get* List* RegisterInstance UpdateInstanceCustomHealthStatus",
+                        "autoscaling:Describe*"),
+                Allow.of(
+                                "logs:CreateLogGroup DescribeLogGroups PutRetentionPolicy CreateLogStream DescribeLogStreams PutLogEvents")
+                        .on("arn:aws:logs:*:*:log-group:/aws/ecs/*"));
     }
 
     private static List<ManagedPolicy> infrastructureRoles() {
@@ -138,17 +145,21 @@ final class EcsPolicyCatalog {
                         Allow.of(
                                 "elasticloadbalancing:DescribeListeners DescribeRules DescribeTargetGroups DescribeTargetHealth",
                                 "RegisterTargets DeregisterTargets ModifyListener ModifyRule")),
-                policy(
-                        "service-role/AmazonECSInfrastructureRolePolicyForVolumes",
-                        Allow.of("ec2:DescribeVolumes DescribeAvailabilityZones"),
-                        Allow.of("ec2:CreateVolume CreateTags")
-                                .on("arn:aws:ec2:*:*:volume/*")
-                                .when("StringEquals", "aws:RequestTag/AmazonECSManaged", "true"),
-                        Allow.of("ec2:CreateVolume").on("arn:aws:ec2:*:*:snapshot/*"),
-                        Allow.of("ec2:AttachVolume DetachVolume DeleteVolume")
-                                .on("arn:aws:ec2:*:*:volume/*")
-                                .when("StringEquals", "aws:ResourceTag/AmazonECSManaged", "true"),
-                        Allow.of("ec2:AttachVolume DetachVolume").on("arn:aws:ec2:*:*:instance/*")));
+                volumesRole());
+    }
+
+    private static ManagedPolicy volumesRole() {
+        return policy(
+                "service-role/AmazonECSInfrastructureRolePolicyForVolumes",
+                Allow.of("ec2:DescribeVolumes DescribeAvailabilityZones"),
+                Allow.of("ec2:CreateVolume CreateTags")
+                        .on("arn:aws:ec2:*:*:volume/*")
+                        .when("StringEquals", "aws:RequestTag/AmazonECSManaged", "true"),
+                Allow.of("ec2:CreateVolume").on("arn:aws:ec2:*:*:snapshot/*"),
+                Allow.of("ec2:AttachVolume DetachVolume DeleteVolume")
+                        .on("arn:aws:ec2:*:*:volume/*")
+                        .when("StringEquals", "aws:ResourceTag/AmazonECSManaged", "true"),
+                Allow.of("ec2:AttachVolume DetachVolume").on("arn:aws:ec2:*:*:instance/*"));
     }
 
     private static ManagedPolicy expressRole() {

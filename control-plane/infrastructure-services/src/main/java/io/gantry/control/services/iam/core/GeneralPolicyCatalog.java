@@ -88,24 +88,8 @@ final class GeneralPolicyCatalog {
                                 "ssm:* ec2messages:* logs:* cloudwatch:PutMetricData ec2:DescribeInstanceStatus",
                                 EcsPolicyCatalog.CHANNELS)),
                 policy("AmazonSSMReadOnlyAccess", Allow.of("ssm:Describe* Get* List*")),
-                policy(
-                        "AmazonSSMManagedInstanceCore",
-                        Allow.of(
-                                "ssm:DescribeAssociation GetDeployablePatchSnapshotForInstance GetDocument DescribeDocument",
-                                "GetManifest GetParameter GetParameters ListAssociations ListInstanceAssociations",
-                                "PutInventory PutComplianceItems PutConfigurePackageResult UpdateAssociationStatus",
-                                "UpdateInstanceAssociationStatus UpdateInstanceInformation",
-                                EcsPolicyCatalog.CHANNELS,
-                                "ec2messages:AcknowledgeMessage DeleteMessage FailMessage GetEndpoint GetMessages SendReply")),
-                policy(
-                        "SecretsManagerReadWrite",
-                        Allow.of(
-                                "secretsmanager:* ec2:DescribeSecurityGroups DescribeSubnets DescribeVpcs",
-                                "kms:DescribeKey ListAliases ListKeys",
-                                "lambda:ListFunctions rds:DescribeDBClusters DescribeDBInstances"),
-                        Allow.of(
-                                        "lambda:AddPermission CreateFunction GetFunction InvokeFunction UpdateFunctionConfiguration")
-                                .on("arn:aws:lambda:*:*:function:SecretsManager*")),
+                ssmManagedInstanceCore(),
+                secretsManagerReadWrite(),
                 policy(
                         "AmazonEC2ContainerRegistryPullOnly",
                         Allow.of(
@@ -115,6 +99,29 @@ final class GeneralPolicyCatalog {
                         "AmazonEC2ContainerRegistryPowerUser",
                         Allow.of(ECR_READ, "InitiateLayerUpload UploadLayerPart CompleteLayerUpload PutImage")),
                 policy("AmazonEC2ContainerRegistryFullAccess", Allow.of("ecr:*")));
+    }
+
+    private static ManagedPolicy ssmManagedInstanceCore() {
+        return policy(
+                "AmazonSSMManagedInstanceCore",
+                Allow.of(
+                        "ssm:DescribeAssociation GetDeployablePatchSnapshotForInstance GetDocument DescribeDocument",
+                        "GetManifest GetParameter GetParameters ListAssociations ListInstanceAssociations",
+                        "PutInventory PutComplianceItems PutConfigurePackageResult UpdateAssociationStatus",
+                        "UpdateInstanceAssociationStatus UpdateInstanceInformation",
+                        EcsPolicyCatalog.CHANNELS,
+                        "ec2messages:AcknowledgeMessage DeleteMessage FailMessage GetEndpoint GetMessages SendReply"));
+    }
+
+    private static ManagedPolicy secretsManagerReadWrite() {
+        return policy(
+                "SecretsManagerReadWrite",
+                Allow.of(
+                        "secretsmanager:* ec2:DescribeSecurityGroups DescribeSubnets DescribeVpcs",
+                        "kms:DescribeKey ListAliases ListKeys",
+                        "lambda:ListFunctions rds:DescribeDBClusters DescribeDBInstances"),
+                Allow.of("lambda:AddPermission CreateFunction GetFunction InvokeFunction UpdateFunctionConfiguration")
+                        .on("arn:aws:lambda:*:*:function:SecretsManager*"));
     }
 
     private static List<ManagedPolicy> others() {
@@ -129,19 +136,27 @@ final class GeneralPolicyCatalog {
                 policy("AmazonS3ReadOnlyAccess", Allow.of("s3:Get* List* Describe*")),
                 policy("AWSCloudFormationFullAccess", Allow.of("cloudformation:*")),
                 policy("AWSCloudFormationReadOnlyAccess", Allow.of(STACKS_READ)),
-                policy(
-                        "aws-service-role/AWSElasticLoadBalancingServiceRolePolicy",
-                        Allow.of(
-                                "ec2:DescribeAddresses DescribeInstances DescribeNetworkInterfaces DescribeSubnets",
-                                "DescribeSecurityGroups DescribeVpcs DescribeInternetGateways CreateSecurityGroup",
-                                "CreateNetworkInterface DeleteNetworkInterface ModifyNetworkInterfaceAttribute",
-                                "AllocateAddress AssociateAddress DisassociateAddress ReleaseAddress")),
-                policy(
-                        "aws-service-role/AutoScalingServiceRolePolicy",
-                        Allow.of(
-                                "ec2:CreateTags DeleteTags Describe* RunInstances StartInstances StopInstances TerminateInstances",
-                                "elasticloadbalancing:Register* Deregister* Describe*",
-                                "cloudwatch:DeleteAlarms DescribeAlarms GetMetricData PutMetricAlarm"),
-                        Allow.of("iam:PassRole").when("StringLike", "iam:PassedToService", "ec2.amazonaws.com*")));
+                loadBalancingServiceRolePolicy(),
+                autoScalingServiceRolePolicy());
+    }
+
+    private static ManagedPolicy loadBalancingServiceRolePolicy() {
+        return policy(
+                "aws-service-role/AWSElasticLoadBalancingServiceRolePolicy",
+                Allow.of(
+                        "ec2:DescribeAddresses DescribeInstances DescribeNetworkInterfaces DescribeSubnets",
+                        "DescribeSecurityGroups DescribeVpcs DescribeInternetGateways CreateSecurityGroup",
+                        "CreateNetworkInterface DeleteNetworkInterface ModifyNetworkInterfaceAttribute",
+                        "AllocateAddress AssociateAddress DisassociateAddress ReleaseAddress"));
+    }
+
+    private static ManagedPolicy autoScalingServiceRolePolicy() {
+        return policy(
+                "aws-service-role/AutoScalingServiceRolePolicy",
+                Allow.of(
+                        "ec2:CreateTags DeleteTags Describe* RunInstances StartInstances StopInstances TerminateInstances",
+                        "elasticloadbalancing:Register* Deregister* Describe*",
+                        "cloudwatch:DeleteAlarms DescribeAlarms GetMetricData PutMetricAlarm"),
+                Allow.of("iam:PassRole").when("StringLike", "iam:PassedToService", "ec2.amazonaws.com*"));
     }
 }

@@ -52,26 +52,24 @@ public final class SubscriptionFilters {
                 .restricts("destinationArn", "a Lambda function")
                 .rejects("roleArn", "fieldSelectionCriteria", "emitSystemFields")
                 .withoutEffect("distribution", "applyOnTransformedLogs");
-        service.writeVoid(
-                        DeleteSubscriptionFilterRequest.class,
-                        (context, request) -> context.resources(SUBSCRIPTION_FILTERS)
-                                .delete(request.logGroupName() + ':' + request.filterName()))
+        service.writeVoid(DeleteSubscriptionFilterRequest.class, SubscriptionFilters::delete)
                 .permissions(LogRequests::onContents);
-        service.read(DescribeSubscriptionFiltersRequest.class, (context, request) -> {
-                    var page = LogRequests.PAGING.page(
-                            request,
-                            SUBSCRIPTION_FILTERS.list(
-                                    context.state(),
-                                    LogRequests.group(context, request)
-                                            + ':'
-                                            + LogRequests.orEmpty(request.filterNamePrefix())));
-                    return DescribeSubscriptionFiltersResponse.builder()
-                            .subscriptionFilters(
-                                    page.map(row -> row.model().copy(it -> it.creationTime(row.createdAtMillis()))))
-                            .nextToken(page.nextToken())
-                            .build();
-                })
+        service.read(DescribeSubscriptionFiltersRequest.class, SubscriptionFilters::describe)
                 .permissions(LogRequests::onContents);
+    }
+
+    private static void delete(RequestContext context, DeleteSubscriptionFilterRequest request) {
+        context.resources(SUBSCRIPTION_FILTERS).delete(request.logGroupName() + ':' + request.filterName());
+    }
+
+    private static DescribeSubscriptionFiltersResponse describe(
+            RequestContext context, DescribeSubscriptionFiltersRequest request) {
+        String prefix = LogRequests.group(context, request) + ':' + LogRequests.orEmpty(request.filterNamePrefix());
+        var page = LogRequests.PAGING.page(request, SUBSCRIPTION_FILTERS.list(context.state(), prefix));
+        return DescribeSubscriptionFiltersResponse.builder()
+                .subscriptionFilters(page.map(row -> row.model().copy(it -> it.creationTime(row.createdAtMillis()))))
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static void put(RequestContext context, PutSubscriptionFilterRequest request) {
@@ -140,56 +138,63 @@ public final class SubscriptionFilters {
         SUBSCRIPTION_FILTERS
                 .list(context.state(), stream.group() + ':')
                 .map(Resource::model)
-                .forEach(filter -> {
-                    Predicate<String> pattern = FilterPattern.parse(filter.filterPattern());
-                    ObjectNode data = JsonMapper.shared()
-                            .createObjectNode()
-                            .put("messageType", "DATA_MESSAGE")
-                            .put("owner", context.region().account())
-                            .put("logGroup", stream.group())
-                            .put("logStream", stream.name());
-                    data.putArray("subscriptionFilters").add(filter.filterName());
-                    ArrayNode part = data.putArray("logEvents");
-                    int bytes = 0;
-                    for (int i = 0; i < events.size(); i++) {
-                        LogEvent event = events.get(i);
-                        if (pattern.test(event.message())) {
-                            part.addObject()
-                                    .put(
-                                            "id",
-                                            "%d%010d%019d"
-                                                    .formatted(
-                                                            event.timestampMillis(),
-                                                            Integer.toUnsignedLong(stream.name()
-                                                                    .hashCode()),
-                                                            stream.nextSequence() + i))
-                                    .put("timestamp", event.timestampMillis())
-                                    .put("message", event.message());
-                            bytes += event.size();
-                        }
-                        if (bytes > 0 && (bytes > MAX_PART_BYTES || i == events.size() - 1)) {
-                            boolean stored = invoke(
-                                    context,
-                                    stream.group(),
-                                    Destinations.event(filter.destinationArn(), payload(data)));
-                            new MetricRecorder(
-                                            context.node().metrics(),
-                                            context.region(),
-                                            "AWS/Logs",
-                                            event.ingestionMillis(),
-                                            List.of(List.of(
-                                                    "LogGroupName",
-                                                    stream.group(),
-                                                    "DestinationType",
-                                                    "Lambda",
-                                                    "FilterName",
-                                                    filter.filterName())))
-                                    .count(stored ? "ForwardedLogEvents" : "DeliveryErrors", part.size());
-                            part.removeAll();
-                            bytes = 0;
-                        }
-                    }
-                });
+                .forEach(filter -> forward(context, stream, events, filter));
+    }
+
+    private static void forward(
+            RequestContext context, LogStream stream, List<LogEvent> events, SubscriptionFilter filter) {
+        Predicate<String> pattern = FilterPattern.parse(filter.filterPattern());
+        ObjectNode data = JsonMapper.shared()
+                .createObjectNode()
+                .put("messageType", "DATA_MESSAGE")
+                .put("owner", context.region().account())
+                .put("logGroup", stream.group())
+                .put("logStream", stream.name());
+        data.putArray("subscriptionFilters").add(filter.filterName());
+        ArrayNode part = data.putArray("logEvents");
+        int bytes = 0;
+        for (int i = 0; i < events.size(); i++) {
+            LogEvent event = events.get(i);
+            if (pattern.test(event.message())) {
+                part.addObject()
+                        .put("id", eventId(stream, i, event))
+                        .put("timestamp", event.timestampMillis())
+                        .put("message", event.message());
+                bytes += event.size();
+            }
+            if (bytes > 0 && (bytes > MAX_PART_BYTES || i == events.size() - 1)) {
+                boolean stored =
+                        invoke(context, stream.group(), Destinations.event(filter.destinationArn(), payload(data)));
+                filterMetrics(context, stream, filter, event)
+                        .count(stored ? "ForwardedLogEvents" : "DeliveryErrors", part.size());
+                part.removeAll();
+                bytes = 0;
+            }
+        }
+    }
+
+    private static String eventId(LogStream stream, int index, LogEvent event) {
+        return "%d%010d%019d"
+                .formatted(
+                        event.timestampMillis(),
+                        Integer.toUnsignedLong(stream.name().hashCode()),
+                        stream.nextSequence() + index);
+    }
+
+    private static MetricRecorder filterMetrics(
+            RequestContext context, LogStream stream, SubscriptionFilter filter, LogEvent event) {
+        return new MetricRecorder(
+                context.node().metrics(),
+                context.region(),
+                "AWS/Logs",
+                event.ingestionMillis(),
+                List.of(List.of(
+                        "LogGroupName",
+                        stream.group(),
+                        "DestinationType",
+                        "Lambda",
+                        "FilterName",
+                        filter.filterName())));
     }
 
     private static String payload(ObjectNode data) {

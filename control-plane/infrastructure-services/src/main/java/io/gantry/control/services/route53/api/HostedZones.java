@@ -122,14 +122,17 @@ public record HostedZones(List<RecordSource> sources) {
                 .callerReference(model.callerReference())
                 .config(config -> config.comment(model.comment()).privateZone(model.isPrivate()))
                 .resourceRecordSetCount(zone.count(sources))
-                .linkedService(
-                        model.namespaceArn() == null
-                                ? null
-                                : LinkedService.builder()
-                                        .servicePrincipal(VpcAssociations.CLOUD_MAP)
-                                        .description(model.namespaceArn())
-                                        .build())
+                .linkedService(linkedService(model))
                 .build();
+    }
+
+    private static @Nullable LinkedService linkedService(ZoneRow zone) {
+        return zone.namespaceArn() == null
+                ? null
+                : LinkedService.builder()
+                        .servicePrincipal(VpcAssociations.CLOUD_MAP)
+                        .description(zone.namespaceArn())
+                        .build();
     }
 
     private GetHostedZoneResponse get(RequestContext context, GetHostedZoneRequest request) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.model.Owner;
 
 /**
@@ -92,17 +93,23 @@ record BucketCall(NodeContext node, Caller caller, BucketAccess access, State ro
         }
         throw versionId == null
                 ? Errors.of(S3State.NO_KEY, Map.of("Key", key))
-                : version == null
-                        ? Errors.of(
-                                404,
-                                "NoSuchVersion",
-                                "The specified version does not exist.",
-                                Map.of("Key", key, "VersionId", versionId))
-                        : Errors.of(
-                                405,
-                                "MethodNotAllowed",
-                                "The specified version is a delete marker.",
-                                Map.of("ResourceType", "DeleteMarker"));
+                : version == null ? noSuchVersion(key, versionId) : versionIsDeleteMarker();
+    }
+
+    private static AwsServiceException noSuchVersion(String key, String versionId) {
+        return Errors.of(
+                404,
+                "NoSuchVersion",
+                "The specified version does not exist.",
+                Map.of("Key", key, "VersionId", versionId));
+    }
+
+    private static AwsServiceException versionIsDeleteMarker() {
+        return Errors.of(
+                405,
+                "MethodNotAllowed",
+                "The specified version is a delete marker.",
+                Map.of("ResourceType", "DeleteMarker"));
     }
 
     /** The id that responses tell: none if the bucket never had versioning. */

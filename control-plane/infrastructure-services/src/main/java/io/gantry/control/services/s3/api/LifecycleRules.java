@@ -99,15 +99,7 @@ final class LifecycleRules {
                 "At least one action needs to be specified in a rule");
         LifecycleRuleFilter filter = rule.filter();
         requireWellFormed(
-                filter == null
-                        || count(
-                                        Members.text(rule, "Prefix"),
-                                        filter.prefix(),
-                                        filter.tag(),
-                                        filter.objectSizeGreaterThan(),
-                                        filter.objectSizeLessThan(),
-                                        filter.and())
-                                <= 1,
+                filter == null || countConditions(rule, filter) <= 1,
                 "A rule has one Prefix or one condition in its Filter; combine several with And.");
         rule.transitions().forEach(transition -> requireMidnight(transition.date()));
         boolean byTags = !Expiry.filterOf(rule).tags().isEmpty();
@@ -130,6 +122,16 @@ final class LifecycleRules {
             requirePositive(rule.abortIncompleteMultipartUpload().daysAfterInitiation(), "DaysAfterInitiation");
             Errors.require(!byTags, "InvalidRequest", "AbortIncompleteMultipartUpload cannot be specified with Tags.");
         }
+    }
+
+    private static long countConditions(LifecycleRule rule, LifecycleRuleFilter filter) {
+        return count(
+                Members.text(rule, "Prefix"),
+                filter.prefix(),
+                filter.tag(),
+                filter.objectSizeGreaterThan(),
+                filter.objectSizeLessThan(),
+                filter.and());
     }
 
     private static long count(@Nullable Object... members) {

@@ -142,18 +142,26 @@ final class ObjectLists {
                 .nextVersionIdMarker(next == null ? null : next.versionId())
                 .versions(page.rows().stream()
                         .filter(row -> row.data() != null)
-                        .map(row -> describe(ObjectVersion.builder(), row)
-                                .isLatest(isLatest(row))
-                                .owner(owner)
-                                .build())
+                        .map(row -> objectVersion(owner, row))
                         .toList())
                 .deleteMarkers(page.rows().stream()
                         .filter(row -> row.data() == null)
-                        .map(row -> describe(DeleteMarkerEntry.builder(), row)
-                                .isLatest(isLatest(row))
-                                .owner(owner)
-                                .build())
+                        .map(row -> deleteMarker(owner, row))
                         .toList())
+                .build();
+    }
+
+    private ObjectVersion objectVersion(Owner owner, ObjectRow row) {
+        return describe(ObjectVersion.builder(), row)
+                .isLatest(isLatest(row))
+                .owner(owner)
+                .build();
+    }
+
+    private DeleteMarkerEntry deleteMarker(Owner owner, ObjectRow row) {
+        return describe(DeleteMarkerEntry.builder(), row)
+                .isLatest(isLatest(row))
+                .owner(owner)
                 .build();
     }
 
@@ -178,17 +186,19 @@ final class ObjectLists {
                 .uploadIdMarker(id)
                 .nextKeyMarker(encode(page.nextKey()))
                 .nextUploadIdMarker(next == null ? null : next.id())
-                .uploads(page.rows().stream()
-                        .map(upload -> MultipartUpload.builder()
-                                .key(encode(upload.position().key()))
-                                .uploadId(upload.id())
-                                .initiated(Instant.ofEpochMilli(upload.initiatedMillis()))
-                                .storageClass(upload.attributes().storageClass())
-                                .owner(call.owner())
-                                .checksumAlgorithm(upload.checksumAlgorithm())
-                                .checksumType(upload.checksumType())
-                                .build())
-                        .toList())
+                .uploads(page.rows().stream().map(this::multipartUpload).toList())
+                .build();
+    }
+
+    private MultipartUpload multipartUpload(Upload upload) {
+        return MultipartUpload.builder()
+                .key(encode(upload.position().key()))
+                .uploadId(upload.id())
+                .initiated(Instant.ofEpochMilli(upload.initiatedMillis()))
+                .storageClass(upload.attributes().storageClass())
+                .owner(call.owner())
+                .checksumAlgorithm(upload.checksumAlgorithm())
+                .checksumType(upload.checksumType())
                 .build();
     }
 

@@ -79,14 +79,12 @@ public final class S3State {
     public static Stream<StoredItem> items(View region) {
         return Stream.concat(
                 region.get(OBJECTS).values().flatMap(S3State::item),
-                region.get(PARTS)
-                        .values()
-                        .map(part -> StoredItem.of(
-                                PART,
-                                url(part.key().upload())
-                                        + ", part "
-                                        + part.key().number(),
-                                part.data().parts().stream())));
+                region.get(PARTS).values().map(S3State::partItem));
+    }
+
+    private static StoredItem partItem(Upload.Part part) {
+        return StoredItem.of(
+                PART, url(part.key().upload()) + ", part " + part.key().number(), part.data().parts().stream());
     }
 
     private static Stream<StoredItem> item(ObjectRow version) {

@@ -82,15 +82,18 @@ public final class SecretRotations {
     private static void requireInvocable(RequestContext context, String arn, String function) {
         new ErrorType("AccessDeniedException")
                 .unless(
-                        context.node()
-                                        .calls()
-                                        .statusAs(
-                                                Rotation.principal(context.region(), arn),
-                                                context.region().region(),
-                                                Destinations.dryRun(function),
-                                                "check")
-                                == 200,
+                        dryRunStatus(context, arn, function) == 200,
                         "Secrets Manager cannot invoke the specified Lambda function. Ensure that the function policy grants access to the principal secretsmanager.amazonaws.com.");
+    }
+
+    private static int dryRunStatus(RequestContext context, String arn, String function) {
+        return context.node()
+                .calls()
+                .statusAs(
+                        Rotation.principal(context.region(), arn),
+                        context.region().region(),
+                        Destinations.dryRun(function),
+                        "check");
     }
 
     private static SdkPojo cancel(RequestContext context, CancelRotateSecretRequest request) {

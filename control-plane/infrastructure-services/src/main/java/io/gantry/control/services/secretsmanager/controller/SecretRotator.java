@@ -16,8 +16,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -90,35 +92,43 @@ public final class SecretRotator implements RegionLoop.Step {
             steps = steps.thenRun(() -> ErrorType.VALIDATION.unless(
                             row.equals(Rotation.TYPE.find(node.replica().state().in(scope.region()), row.id())),
                             "It was cancelled or changed."))
-                    .thenCompose(_ -> node.calls()
-                            .callAs(
-                                    Rotation.principal(scope.region(), row.id()),
-                                    scope.region().region(),
-                                    Destinations.invocation(rotation.functionArn(), event),
-                                    version))
+                    .thenCompose(_ -> invokeFunction(scope, row, version, event))
                     .thenAccept(result -> ErrorType.VALIDATION.unless(
                             ((InvokeResponse) result).functionError() == null, "The function failed in " + step + '.'));
         }
         return steps.thenCompose(_ -> node.replica().catchUp())
-                .thenRun(() -> {
-                    var secret =
-                            SecretsState.SECRETS.find(node.replica().state().in(scope.region()), rotation.secret());
-                    ErrorType.VALIDATION.unless(
-                            secret != null
-                                    && version.equals(secret.model().stages().get(StoredSecret.CURRENT)),
-                            "The function has not made the new version AWSCURRENT.");
-                })
+                .thenRun(() -> requireCurrent(scope, node, rotation, version))
                 .handle((_, failure) -> {
                     if (failure == null) {
                         return rotation.completed(node.clock().nowMillis());
                     }
-                    log.atWarn()
-                            .addKeyValue("secret", row.id())
-                            .addKeyValue(
-                                    "cause",
-                                    NodeCalls.error(failure).awsErrorDetails().errorMessage())
-                            .log("a rotation failed");
+                    logFailure(row, failure);
                     return rotation.due(node.clock().nowMillis() + RETRY_MILLIS, version);
                 });
+    }
+
+    private static CompletionStage<SdkPojo> invokeFunction(
+            RegionLoop.Scope scope, Resource<Rotation> row, String version, String event) {
+        return scope.node()
+                .calls()
+                .callAs(
+                        Rotation.principal(scope.region(), row.id()),
+                        scope.region().region(),
+                        Destinations.invocation(row.model().functionArn(), event),
+                        version);
+    }
+
+    private static void requireCurrent(RegionLoop.Scope scope, NodeContext node, Rotation rotation, String version) {
+        var secret = SecretsState.SECRETS.find(node.replica().state().in(scope.region()), rotation.secret());
+        ErrorType.VALIDATION.unless(
+                secret != null && version.equals(secret.model().stages().get(StoredSecret.CURRENT)),
+                "The function has not made the new version AWSCURRENT.");
+    }
+
+    private static void logFailure(Resource<Rotation> row, Throwable failure) {
+        log.atWarn()
+                .addKeyValue("secret", row.id())
+                .addKeyValue("cause", NodeCalls.error(failure).awsErrorDetails().errorMessage())
+                .log("a rotation failed");
     }
 }

@@ -231,14 +231,18 @@ final class InstanceApi {
                 .instancesRevision(row.version())
                 .instances(shuffled.stream()
                         .limit(Objects.requireNonNullElse(request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
-                        .map(each -> HttpInstanceSummary.builder()
-                                .instanceId(each.instance().id())
-                                .namespaceName(namespaceName)
-                                .serviceName(service.name())
-                                .healthStatus(health(service, each))
-                                .attributes(each.instance().attributes())
-                                .build())
+                        .map(each -> httpSummary(service, namespaceName, each))
                         .toList())
+                .build();
+    }
+
+    private static HttpInstanceSummary httpSummary(Service service, String namespaceName, InstanceRow row) {
+        return HttpInstanceSummary.builder()
+                .instanceId(row.instance().id())
+                .namespaceName(namespaceName)
+                .serviceName(service.name())
+                .healthStatus(health(service, row))
+                .attributes(row.instance().attributes())
                 .build();
     }
 

@@ -30,18 +30,17 @@ final class InstanceValidator {
     static void validate(Service service, Namespace namespace, Instance instance) {
         Map<String, String> attributes = instance.attributes();
         CloudMapRequests.validateAttributeLengths(attributes);
+        long customAttributes = attributes.keySet().stream()
+                .filter(key -> !key.startsWith("AWS_"))
+                .count();
         INVALID.unless(
-                attributes.keySet().stream()
-                                .filter(key -> !key.startsWith("AWS_"))
-                                .count()
-                        <= MAX_CUSTOM_ATTRIBUTES,
+                customAttributes <= MAX_CUSTOM_ATTRIBUTES,
                 "An instance can have at most %d custom attributes.".formatted(MAX_CUSTOM_ATTRIBUTES));
+        int totalLength = attributes.entrySet().stream()
+                .mapToInt(each -> each.getKey().length() + each.getValue().length())
+                .sum();
         INVALID.unless(
-                attributes.entrySet().stream()
-                                .mapToInt(each ->
-                                        each.getKey().length() + each.getValue().length())
-                                .sum()
-                        <= MAX_TOTAL_LENGTH,
+                totalLength <= MAX_TOTAL_LENGTH,
                 "The attributes can have at most %d characters in all.".formatted(MAX_TOTAL_LENGTH));
         INVALID.unless(
                 !attributes.containsKey("AWS_EC2_INSTANCE_ID"),
@@ -53,9 +52,7 @@ final class InstanceValidator {
             INVALID.unless(
                     dns != null
                             && dns.routingPolicy() == RoutingPolicy.WEIGHTED
-                            && dns.dnsRecords().stream()
-                                    .allMatch(
-                                            record -> record.type() == RecordType.A || record.type() == RecordType.AAAA)
+                            && hasOnlyAddressRecords(dns)
                             && attributes.keySet().stream().noneMatch(key -> key.startsWith("AWS_INSTANCE_")),
                     ALIAS
                             + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
@@ -64,6 +61,11 @@ final class InstanceValidator {
             String host = instance.id() + '.' + prefix + namespace.name();
             dns.dnsRecords().forEach(record -> validate(record.type(), attributes, host));
         }
+    }
+
+    private static boolean hasOnlyAddressRecords(DnsConfig dns) {
+        return dns.dnsRecords().stream()
+                .allMatch(record -> record.type() == RecordType.A || record.type() == RecordType.AAAA);
     }
 
     private static void validate(RecordType type, Map<String, String> attributes, String host) {

@@ -122,18 +122,7 @@ public final class DeliveryLoop implements RegionLoop.Step {
                     .log("an SNS message was not delivered");
         }
         if (!delivery.message().confirmation()) {
-            scope.node()
-                    .metrics()
-                    .record(
-                            scope.region(),
-                            MetricId.of(
-                                    "AWS/SNS",
-                                    delivered ? "NumberOfNotificationsDelivered" : "NumberOfNotificationsFailed",
-                                    "TopicName",
-                                    subscription.topicArn().replaceFirst(".*:", "")),
-                            StandardUnit.COUNT,
-                            now,
-                            Statistics.of(1));
+            countDelivery(scope, subscription, now, delivered);
         }
         return delivered || message.confirmation() || sender.deadLetterQueue().isEmpty()
                 ? CompletableFuture.completedFuture(0L)
@@ -141,5 +130,21 @@ public final class DeliveryLoop implements RegionLoop.Step {
                         .thenApply(dead -> dead.isRetryable() && now - message.atMillis() < 2 * MAX_AGE_MILLIS
                                 ? now + RETRY_MILLIS
                                 : 0L);
+    }
+
+    private static void countDelivery(
+            RegionLoop.Scope scope, SubscriptionRow subscription, long now, boolean delivered) {
+        scope.node()
+                .metrics()
+                .record(
+                        scope.region(),
+                        MetricId.of(
+                                "AWS/SNS",
+                                delivered ? "NumberOfNotificationsDelivered" : "NumberOfNotificationsFailed",
+                                "TopicName",
+                                subscription.topicArn().replaceFirst(".*:", "")),
+                        StandardUnit.COUNT,
+                        now,
+                        Statistics.of(1));
     }
 }

@@ -71,20 +71,21 @@ record Sender(
     CompletableFuture<Outcome> toQueue(String arn) {
         var attributes = new TreeMap<String, MessageAttributeValue>();
         if (subscription.isRaw()) {
-            message.attributes().forEach((name, given) -> {
-                var value = MessageAttributeValue.builder().dataType(given.type());
-                attributes.put(
-                        name,
-                        (given.type().startsWith("Binary")
-                                        ? value.binaryValue(SdkBytes.fromByteArrayUnsafe(
-                                                Base64.getDecoder().decode(given.value())))
-                                        : value.stringValue(given.value()))
-                                .build());
-            });
+            message.attributes().forEach((name, given) -> attributes.put(name, queueAttribute(given)));
         }
         return call(Destinations.message(arn, envelope.body(), Map.of())
                 .messageAttributes(attributes)
                 .build());
+    }
+
+    private static MessageAttributeValue queueAttribute(Message.Attribute given) {
+        var value = MessageAttributeValue.builder().dataType(given.type());
+        if (given.type().startsWith("Binary")) {
+            return value.binaryValue(
+                            SdkBytes.fromByteArrayUnsafe(Base64.getDecoder().decode(given.value())))
+                    .build();
+        }
+        return value.stringValue(given.value()).build();
     }
 
     private CompletableFuture<Outcome> call(SdkPojo request) {

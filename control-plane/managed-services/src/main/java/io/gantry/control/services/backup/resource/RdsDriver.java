@@ -120,15 +120,14 @@ final class RdsDriver implements ResourceDriver {
                         new BackedUp(
                                 arn,
                                 RowIds.name(snapshot),
-                                snapshot.model()
-                                                .source()
-                                                .settings()
-                                                .allocatedStorage()
-                                                .longValue()
-                                        << 30,
+                                allocatedBytes(snapshot),
                                 List.of(RdsState.SNAPSHOTS.reference(snapshot.id())));
                     default -> throw ResourceDriver.failure("The snapshot failed.");
                 });
+    }
+
+    private static long allocatedBytes(Resource<DbSnapshot> snapshot) {
+        return snapshot.model().source().settings().allocatedStorage().longValue() << 30;
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemResponse;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexDescription;
 import software.amazon.awssdk.services.dynamodb.model.LocalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.PutRequest;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
@@ -72,13 +74,12 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
                 var out = new GZIPOutputStream(Channels.newOutputStream(file))) {
             var page = ScanResponse.builder().build();
             do {
-                page = call(
-                        ScanRequest.builder()
-                                .tableName(table)
-                                .consistentRead(true)
-                                .exclusiveStartKey(page.lastEvaluatedKey())
-                                .build(),
-                        ScanResponse.class);
+                var request = ScanRequest.builder()
+                        .tableName(table)
+                        .consistentRead(true)
+                        .exclusiveStartKey(page.lastEvaluatedKey())
+                        .build();
+                page = call(request, ScanResponse.class);
                 for (var item : page.items()) {
                     out.write(JsonForm.of(PutRequest.builder().item(item).build()));
                     out.write('\n');
@@ -110,24 +111,34 @@ record TableCopier(Scope scope, BooleanSupplier wanted) {
                 .keySchema(table.keySchema())
                 .attributeDefinitions(table.attributeDefinitions())
                 .billingMode("PAY_PER_REQUEST")
-                .globalSecondaryIndexes(
-                        table.globalSecondaryIndexes().isEmpty()
-                                ? null
-                                : table.globalSecondaryIndexes().stream()
-                                        .map(index -> GlobalSecondaryIndex.builder()
-                                                .indexName(index.indexName())
-                                                .keySchema(index.keySchema())
-                                                .projection(index.projection())
-                                                .build())
-                                        .toList())
-                .localSecondaryIndexes(
-                        table.localSecondaryIndexes().isEmpty()
-                                ? null
-                                : table.localSecondaryIndexes().stream()
-                                        .map(index -> ModelCopy.into(LocalSecondaryIndex.builder(), index)
-                                                .build())
-                                        .toList())
+                .globalSecondaryIndexes(globalIndexes(table))
+                .localSecondaryIndexes(localIndexes(table))
                 .build();
+    }
+
+    private static @Nullable List<GlobalSecondaryIndex> globalIndexes(TableDescription table) {
+        return table.globalSecondaryIndexes().isEmpty()
+                ? null
+                : table.globalSecondaryIndexes().stream()
+                        .map(TableCopier::globalIndex)
+                        .toList();
+    }
+
+    private static GlobalSecondaryIndex globalIndex(GlobalSecondaryIndexDescription index) {
+        return GlobalSecondaryIndex.builder()
+                .indexName(index.indexName())
+                .keySchema(index.keySchema())
+                .projection(index.projection())
+                .build();
+    }
+
+    private static @Nullable List<LocalSecondaryIndex> localIndexes(TableDescription table) {
+        return table.localSecondaryIndexes().isEmpty()
+                ? null
+                : table.localSecondaryIndexes().stream()
+                        .map(index -> ModelCopy.into(LocalSecondaryIndex.builder(), index)
+                                .build())
+                        .toList();
     }
 
     void restore(String table, Content items) {

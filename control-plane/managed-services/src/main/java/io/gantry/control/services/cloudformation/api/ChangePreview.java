@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudformation.api;
 
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
+import io.gantry.control.services.cloudformation.core.ResourceRow;
 import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ResourceInput;
@@ -91,34 +92,34 @@ final class ChangePreview {
             }
             List<Detail> details = details(resource, current);
             if (!details.isEmpty() || !current.hasConverged() || resource.type().equals(StackState.STACK_TYPE)) {
-                changes.put(
+                var modification = new Planned(
+                        "Modify",
                         id,
-                        new Planned(
-                                "Modify",
-                                id,
-                                resource.type(),
-                                current.id(),
-                                details,
-                                resource.updateReplacePolicy() == BoundTemplate.Policy.RETAIN));
+                        resource.type(),
+                        current.id(),
+                        details,
+                        resource.updateReplacePolicy() == BoundTemplate.Policy.RETAIN);
+                changes.put(id, modification);
             }
         }
         StackState.rows(state, StackState.RESOURCES, stack)
                 .filter(row -> !proposal.template().resources().containsKey(row.logicalId()))
-                .forEach(row -> {
-                    PhysicalResource current = row.instances().current();
-                    if (current != null) {
-                        changes.put(
-                                row.logicalId(),
-                                new Planned(
-                                        "Remove",
-                                        row.logicalId(),
-                                        current.type(),
-                                        current.id(),
-                                        List.of(),
-                                        current.retention().retains()));
-                    }
-                });
+                .forEach(this::planRemoval);
         return List.copyOf(changes.values());
+    }
+
+    private void planRemoval(ResourceRow row) {
+        PhysicalResource current = row.instances().current();
+        if (current != null) {
+            var removal = new Planned(
+                    "Remove",
+                    row.logicalId(),
+                    current.type(),
+                    current.id(),
+                    List.of(),
+                    current.retention().retains());
+            changes.put(row.logicalId(), removal);
+        }
     }
 
     private List<Detail> details(BoundTemplate.Resource resource, PhysicalResource current) {

@@ -85,14 +85,7 @@ record Proposal(
                     ResourceTypes::find,
                     skipped,
                     new StackLookups(context.state(), templates.documents(), calls, _ -> null));
-            if (!skipped.isEmpty()
-                    || template.source().has("Transform")
-                    || body.contains("GetStackOutput")
-                    || bound.resources().values().stream()
-                            .anyMatch(
-                                    each -> each.type()
-                                            .matches(
-                                                    "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)"))) {
+            if (usesExtensions(body, template, bound, skipped)) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
             }
             if (previous != null) {
@@ -117,6 +110,19 @@ record Proposal(
                 skipped);
         proposal.validate(context.state(), StackRow.keyOf(stack.id()));
         return proposal;
+    }
+
+    private static boolean usesExtensions(String body, Template template, BoundTemplate bound, Set<String> skipped) {
+        return !skipped.isEmpty()
+                || template.source().has("Transform")
+                || body.contains("GetStackOutput")
+                || bound.resources().values().stream().anyMatch(Proposal::isExtensionType);
+    }
+
+    private static boolean isExtensionType(BoundTemplate.Resource resource) {
+        return resource.type()
+                .matches(
+                        "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)");
     }
 
     /** The error without the NoEcho values that it quotes. */

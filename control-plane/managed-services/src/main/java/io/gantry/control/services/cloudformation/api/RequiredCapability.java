@@ -16,12 +16,12 @@ record RequiredCapability(List<String> types, boolean named) {
                 .toList();
         return new RequiredCapability(
                 iam.stream().map(Template.Resource::type).distinct().toList(),
-                iam.stream()
-                        .anyMatch(each ->
-                                each.type().matches("AWS::IAM::(Role|User|Group|ManagedPolicy|InstanceProfile)")
-                                        && each.json()
-                                                .path("Properties")
-                                                .has(each.type().substring("AWS::IAM::".length()) + "Name")));
+                iam.stream().anyMatch(RequiredCapability::hasCustomName));
+    }
+
+    private static boolean hasCustomName(Template.Resource resource) {
+        return resource.type().matches("AWS::IAM::(Role|User|Group|ManagedPolicy|InstanceProfile)")
+                && resource.json().path("Properties").has(resource.type().substring("AWS::IAM::".length()) + "Name");
     }
 
     List<String> names() {

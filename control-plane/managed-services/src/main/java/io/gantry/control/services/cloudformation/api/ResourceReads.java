@@ -123,15 +123,19 @@ public final class ResourceReads {
         State state = context.state();
         return ListStackResourcesResponse.builder()
                 .stackResourceSummaries(resources(state, stack(state, request.stackName()))
-                        .map(each -> StackResourceSummary.builder()
-                                .logicalResourceId(each.logicalResourceId())
-                                .physicalResourceId(each.physicalResourceId())
-                                .resourceType(each.resourceType())
-                                .resourceStatus(each.resourceStatusAsString())
-                                .resourceStatusReason(each.resourceStatusReason())
-                                .lastUpdatedTimestamp(each.timestamp())
-                                .build())
+                        .map(ResourceReads::summary)
                         .toList())
+                .build();
+    }
+
+    private static StackResourceSummary summary(StackResource resource) {
+        return StackResourceSummary.builder()
+                .logicalResourceId(resource.logicalResourceId())
+                .physicalResourceId(resource.physicalResourceId())
+                .resourceType(resource.resourceType())
+                .resourceStatus(resource.resourceStatusAsString())
+                .resourceStatusReason(resource.resourceStatusReason())
+                .lastUpdatedTimestamp(resource.timestamp())
                 .build();
     }
 

@@ -77,15 +77,7 @@ final class StackRequests {
         StackRow parent = StackCalls.callingStack(context.caller(), context.state());
         State state = context.state();
         require(
-                Stream.iterate(
-                                        parent,
-                                        Objects::nonNull,
-                                        each -> StackState.find(
-                                                state,
-                                                Objects.requireNonNullElse(
-                                                        each.header().parentId(), "")))
-                                .count()
-                        <= MAX_NESTING,
+                nestingDepth(parent, state) <= MAX_NESTING,
                 "Stacks can be nested %d levels deep.".formatted(MAX_NESTING));
         return new StackRow.Header(
                 STACK.arn(context.region(), name + '/' + context.node().ids().uuid()),
@@ -95,6 +87,15 @@ final class StackRequests {
                 parent == null
                         ? null
                         : Objects.requireNonNullElse(parent.header().rootId(), parent.id()));
+    }
+
+    private static long nestingDepth(@Nullable StackRow parent, State state) {
+        return Stream.iterate(parent, Objects::nonNull, each -> parentOf(state, each))
+                .count();
+    }
+
+    private static @Nullable StackRow parentOf(State state, StackRow stack) {
+        return StackState.find(state, Objects.requireNonNullElse(stack.header().parentId(), ""));
     }
 
     /** The options of a request. A stack keeps its role, and a nested stack has its parent's. */

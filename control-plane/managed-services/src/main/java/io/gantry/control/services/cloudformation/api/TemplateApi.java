@@ -16,6 +16,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.Revision;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
+import io.gantry.control.services.cloudformation.template.Parameter;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.SkipRules;
@@ -147,16 +148,20 @@ public record TemplateApi(
                 .capabilitiesReason(needed.reason())
                 .declaredTransforms(Transforms.of(template.source()))
                 .parameters(template.parameters().values().stream()
-                        .map(each -> ParameterDeclaration.builder()
-                                .parameterKey(each.name())
-                                .parameterType(each.type())
-                                .defaultValue(each.defaultValue())
-                                .noEcho(each.noEcho())
-                                .description(each.description())
-                                .parameterConstraints(constraints -> constraints.allowedValues(
-                                        each.allowedValues().isEmpty() ? null : each.allowedValues()))
-                                .build())
+                        .map(TemplateApi::declaration)
                         .toList())
+                .build();
+    }
+
+    private static ParameterDeclaration declaration(Parameter parameter) {
+        return ParameterDeclaration.builder()
+                .parameterKey(parameter.name())
+                .parameterType(parameter.type())
+                .defaultValue(parameter.defaultValue())
+                .noEcho(parameter.noEcho())
+                .description(parameter.description())
+                .parameterConstraints(constraints -> constraints.allowedValues(
+                        parameter.allowedValues().isEmpty() ? null : parameter.allowedValues()))
                 .build();
     }
 
@@ -169,13 +174,17 @@ public record TemplateApi(
                 .capabilitiesReason(needed.reason())
                 .declaredTransforms(Transforms.of(template.source()))
                 .parameters(template.parameters().values().stream()
-                        .map(each -> TemplateParameter.builder()
-                                .parameterKey(each.name())
-                                .defaultValue(each.defaultValue())
-                                .noEcho(each.noEcho())
-                                .description(each.description())
-                                .build())
+                        .map(TemplateApi::templateParameter)
                         .toList())
+                .build();
+    }
+
+    private static TemplateParameter templateParameter(Parameter parameter) {
+        return TemplateParameter.builder()
+                .parameterKey(parameter.name())
+                .defaultValue(parameter.defaultValue())
+                .noEcho(parameter.noEcho())
+                .description(parameter.description())
                 .build();
     }
 }

@@ -13,6 +13,7 @@ import io.gantry.control.services.cloudformation.core.ResourceTransitions;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
+import io.gantry.control.services.cloudformation.resource.Providers;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
@@ -198,11 +199,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                     }
                     return mask.during(() -> calls.call(request, token + '/' + change.step()));
                 },
-                run.providers()
-                        .as(
-                                calls.identity(),
-                                id -> FunctionSupport.isUnused(
-                                        run.template(), id, other -> run.skipReason(other) != null)),
+                providers(calls),
                 stack,
                 new ResourceContext.Change(
                         change.token(),
@@ -215,6 +212,13 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                         instance.retention() == Declaration.Retention.SNAPSHOT),
                 instance.id(),
                 run.documents().attributes(instance));
+    }
+
+    private Providers providers(StackCalls calls) {
+        return run.providers()
+                .as(
+                        calls.identity(),
+                        id -> FunctionSupport.isUnused(run.template(), id, other -> run.skipReason(other) != null));
     }
 
     /** Where the id is the name, it stands for a missing one, as an imported resource has no generated name. */

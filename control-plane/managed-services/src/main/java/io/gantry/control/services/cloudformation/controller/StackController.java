@@ -99,14 +99,7 @@ public final class StackController implements RegionLoop.Step {
                                     && known.run.stack().progress().version()
                                             == stack.progress().version()
                             ? known
-                            : new Work(new PhaseRun(
-                                    node,
-                                    scope.region(),
-                                    documents.ownedBy(scope.region().account()),
-                                    skips,
-                                    providers,
-                                    stack,
-                                    this::isLeading)));
+                            : newWork(scope, stack));
             if (work.running >= MAX_STEPS_PER_STACK || running.size() >= MAX_STEPS) {
                 continue;
             }
@@ -118,6 +111,17 @@ public final class StackController implements RegionLoop.Step {
                 start(scope, work, row.key(), () -> new ResourceRunner(work.run, plan.cancelled()).advance(row));
             }
         }
+    }
+
+    private Work newWork(RegionLoop.Scope scope, StackRow stack) {
+        return new Work(new PhaseRun(
+                node,
+                scope.region(),
+                documents.ownedBy(scope.region().account()),
+                skips,
+                providers,
+                stack,
+                this::isLeading));
     }
 
     private boolean isLeading() {

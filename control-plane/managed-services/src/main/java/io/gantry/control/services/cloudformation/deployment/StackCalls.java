@@ -115,20 +115,22 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
                 yield value;
             }
             case DynamicReference.Secret secret -> {
-                String value = read(
-                                GetSecretValueRequest.builder()
-                                        .secretId(secret.secretId())
-                                        .versionStage(secret.versionStage())
-                                        .versionId(secret.versionId())
-                                        .build(),
-                                GetSecretValueResponse.class)
-                        .secretString();
+                String value = secretString(secret);
                 if (value == null) {
                     throw new TemplateException("The secret %s has no SecretString.".formatted(secret.secretId()));
                 }
                 yield value;
             }
         };
+    }
+
+    private @Nullable String secretString(DynamicReference.Secret secret) {
+        var request = GetSecretValueRequest.builder()
+                .secretId(secret.secretId())
+                .versionStage(secret.versionStage())
+                .versionId(secret.versionId())
+                .build();
+        return read(request, GetSecretValueResponse.class).secretString();
     }
 
     private Identity in(String region) {

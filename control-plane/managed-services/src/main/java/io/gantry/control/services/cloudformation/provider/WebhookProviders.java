@@ -106,19 +106,17 @@ public final class WebhookProviders {
                                     .formatted(id));
                 }
                 if (!sending && (row == null || needsRetry(row, now))) {
-                    send(
-                            target(identity, functionArn),
-                            request,
-                            row == null
-                                    ? new ProviderRequests.Attempt(
-                                            id, 1, node.ids().uuid().toString(), now + timeout.toMillis())
-                                    : new ProviderRequests.Attempt(
-                                            id, row.attempts() + 1, row.secret(), row.timeoutMillis()),
-                            timeout);
+                    send(target(identity, functionArn), request, nextAttempt(timeout, id, row, now), timeout);
                 }
                 return null;
             }
         };
+    }
+
+    private ProviderRequests.Attempt nextAttempt(Duration timeout, String id, @Nullable Row row, long now) {
+        return row == null
+                ? new ProviderRequests.Attempt(id, 1, node.ids().uuid().toString(), now + timeout.toMillis())
+                : new ProviderRequests.Attempt(id, row.attempts() + 1, row.secret(), row.timeoutMillis());
     }
 
     private static boolean needsRetry(Row row, long now) {
@@ -201,17 +199,7 @@ public final class WebhookProviders {
     private CompletableFuture<String> invoke(Identity identity, InvokeRequest request, long endMillis) {
         return node.calls()
                 .call(identity, request, InvokeResponse.class, null)
-                .thenApply(result -> {
-                    byte[] payload = result.payload().asByteArrayUnsafe();
-                    return result.functionError() == null
-                            ? ""
-                            : "it returned "
-                                    + new String(
-                                            payload,
-                                            0,
-                                            Math.min(payload.length, MAX_OUTCOME_BYTES),
-                                            StandardCharsets.UTF_8);
-                })
+                .thenApply(WebhookProviders::outcomeOf)
                 .exceptionallyCompose(failure -> {
                     var error = NodeCalls.error(failure).awsErrorDetails();
                     if (NodeCalls.error(failure).statusCode() != 429
@@ -222,5 +210,13 @@ public final class WebhookProviders {
                     node.loops().leader().after(Duration.ofSeconds(1), () -> later.complete(request));
                     return later.thenCompose(again -> invoke(identity, again, endMillis));
                 });
+    }
+
+    private static String outcomeOf(InvokeResponse result) {
+        byte[] payload = result.payload().asByteArrayUnsafe();
+        return result.functionError() == null
+                ? ""
+                : "it returned "
+                        + new String(payload, 0, Math.min(payload.length, MAX_OUTCOME_BYTES), StandardCharsets.UTF_8);
     }
 }

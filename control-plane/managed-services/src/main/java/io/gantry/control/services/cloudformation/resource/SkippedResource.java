@@ -34,19 +34,19 @@ public final class SkippedResource {
     public static JsonNode attribute(String type, String physicalId, String name) {
         String service = type.toLowerCase(Locale.ROOT).replaceFirst("^.*?::(\\w*).*", "$1");
         String kind = name.toLowerCase(Locale.ROOT);
+        if (kind.endsWith("arn")) {
+            return StringNode.valueOf(placeholderArn(type, physicalId, service));
+        }
+        if (kind.endsWith("port")) {
+            return StringNode.valueOf("1");
+        }
         return StringNode.valueOf(
-                kind.endsWith("arn")
-                        ? "arn:aws:%s:us-east-1:000000000000:%s:%s"
-                                .formatted(
-                                        service,
-                                        type.substring(type.lastIndexOf(':') + 1)
-                                                .toLowerCase(Locale.ROOT),
-                                        physicalId)
-                        : kind.endsWith("port")
-                                ? "1"
-                                : kind.matches(".*(address|domainname|endpoint)")
-                                        ? physicalId + ".invalid"
-                                        : physicalId);
+                kind.matches(".*(address|domainname|endpoint)") ? physicalId + ".invalid" : physicalId);
+    }
+
+    private static String placeholderArn(String type, String physicalId, String service) {
+        return "arn:aws:%s:us-east-1:000000000000:%s:%s"
+                .formatted(service, type.substring(type.lastIndexOf(':') + 1).toLowerCase(Locale.ROOT), physicalId);
     }
 
     /** Whether an ARN is the {@link #attribute} of a skipped resource. */

@@ -77,14 +77,7 @@ public final class InitMetadata {
     private static String append(String base64, List<JsonNode> steps) {
         String script = decode(base64);
         String comments = steps.stream()
-                .flatMap(step -> Stream.concat(
-                        step.path("env")
-                                .propertyStream()
-                                .map(each ->
-                                        each.getKey() + '=' + each.getValue().asString("")),
-                        Stream.of(
-                                step.path("content").asString(""),
-                                step.path("command").asString(""))))
+                .flatMap(InitMetadata::texts)
                 .flatMap(String::lines)
                 .filter(line -> line.toUpperCase(Locale.ROOT).matches(".*(CLUSTER|ECS_INSTANCE_ATTRIBUTES).*"))
                 .map(line -> '\n' + UserData.INIT_PREFIX + line)
@@ -92,5 +85,14 @@ public final class InitMetadata {
         return script.contains("cfn-init") && !UserData.namesCluster(script)
                 ? Base64.getEncoder().encodeToString((script + comments + '\n').getBytes(StandardCharsets.UTF_8))
                 : base64;
+    }
+
+    private static Stream<String> texts(JsonNode step) {
+        return Stream.concat(
+                step.path("env")
+                        .propertyStream()
+                        .map(each -> each.getKey() + '=' + each.getValue().asString("")),
+                Stream.of(
+                        step.path("content").asString(""), step.path("command").asString("")));
     }
 }

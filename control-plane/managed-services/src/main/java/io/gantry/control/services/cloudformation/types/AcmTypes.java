@@ -27,19 +27,23 @@ final class AcmTypes {
                 .replacedByAllBut("Tags")
                 .attributes("CertificateArn", "Id")
                 .create(AcmTypes::create)
-                .configure(context -> context.updateTags(
-                        "Tags",
-                        tags -> tags.into(AddTagsToCertificateRequest.builder()).certificateArn(context.id()),
-                        keys -> RemoveTagsFromCertificateRequest.builder()
-                                .certificateArn(context.id())
-                                .tags(keys.stream()
-                                        .map(key -> Tag.builder().key(key).build())
-                                        .toList())))
+                .configure(AcmTypes::updateTags)
                 .delete(
                         context ->
                                 context.call(DeleteCertificateRequest.builder().certificateArn(context.id())),
                         "ResourceNotFoundException")
                 .build());
+    }
+
+    private static void updateTags(ResourceContext context) {
+        context.updateTags(
+                "Tags",
+                tags -> tags.into(AddTagsToCertificateRequest.builder()).certificateArn(context.id()),
+                keys -> RemoveTagsFromCertificateRequest.builder()
+                        .certificateArn(context.id())
+                        .tags(keys.stream()
+                                .map(key -> Tag.builder().key(key).build())
+                                .toList()));
     }
 
     private static String create(ResourceContext context) {

@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types;
 
+import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.nio.charset.StandardCharsets;
@@ -55,12 +56,7 @@ final class BackupTypes {
         return ResourceHandler.of("AWS::Backup::BackupPlan")
                 .model(CreateBackupPlanRequest::builder)
                 .tags("BackupPlanTags")
-                .normalize(properties -> properties.change(
-                        "BackupPlan",
-                        plan -> plan.change(
-                                        "BackupPlanRule",
-                                        rule -> rule.renamed("TargetBackupVault", "TargetBackupVaultName"))
-                                .renamed("BackupPlanRule", "Rules")))
+                .normalize(BackupTypes::normalizePlan)
                 .create(context -> {
                     var created = context.call(
                             context.request(CreateBackupPlanRequest.builder()).creatorRequestId(requestId(context)),
@@ -70,21 +66,30 @@ final class BackupTypes {
                     context.setAttribute("VersionId", created.versionId());
                     return created.backupPlanId();
                 })
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("BackupPlan")) {
-                        var updated = context.call(
-                                context.request(UpdateBackupPlanRequest.builder())
-                                        .backupPlanId(context.id()),
-                                UpdateBackupPlanResponse.class);
-                        context.setAttribute("VersionId", updated.versionId());
-                    }
-                    updateTags(context, "BackupPlanTags", context.attribute("BackupPlanArn"));
-                })
+                .configure(BackupTypes::configurePlan)
                 .delete(
                         context ->
                                 context.call(DeleteBackupPlanRequest.builder().backupPlanId(context.id())),
                         NOT_FOUND)
                 .build();
+    }
+
+    private static Properties normalizePlan(Properties properties) {
+        return properties.change(
+                "BackupPlan",
+                plan -> plan.change(
+                                "BackupPlanRule", rule -> rule.renamed("TargetBackupVault", "TargetBackupVaultName"))
+                        .renamed("BackupPlanRule", "Rules"));
+    }
+
+    private static void configurePlan(ResourceContext context) {
+        if (context.isUpdate() && context.changed("BackupPlan")) {
+            var updated = context.call(
+                    context.request(UpdateBackupPlanRequest.builder()).backupPlanId(context.id()),
+                    UpdateBackupPlanResponse.class);
+            context.setAttribute("VersionId", updated.versionId());
+        }
+        updateTags(context, "BackupPlanTags", context.attribute("BackupPlanArn"));
     }
 
     private static ResourceHandler selection() {

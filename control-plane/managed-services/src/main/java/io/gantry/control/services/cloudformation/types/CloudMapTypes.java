@@ -48,28 +48,35 @@ final class CloudMapTypes {
     private CloudMapTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(
-                namespace(
-                                "HttpNamespace",
-                                CreateHttpNamespaceRequest::builder,
-                                UpdateHttpNamespaceRequest::builder,
-                                Map.of())
-                        .build(),
-                namespace(
-                                "PrivateDnsNamespace",
-                                CreatePrivateDnsNamespaceRequest::builder,
-                                UpdatePrivateDnsNamespaceRequest::builder,
-                                soa(PRIVATE_SOA_TTL))
-                        .required("Vpc")
-                        .build(),
-                namespace(
-                                "PublicDnsNamespace",
-                                CreatePublicDnsNamespaceRequest::builder,
-                                UpdatePublicDnsNamespaceRequest::builder,
-                                soa(PUBLIC_SOA_TTL))
-                        .build(),
-                service(),
-                instance());
+        return List.of(httpNamespace(), privateDnsNamespace(), publicDnsNamespace(), service(), instance());
+    }
+
+    private static ResourceHandler httpNamespace() {
+        return namespace(
+                        "HttpNamespace",
+                        CreateHttpNamespaceRequest::builder,
+                        UpdateHttpNamespaceRequest::builder,
+                        Map.of())
+                .build();
+    }
+
+    private static ResourceHandler privateDnsNamespace() {
+        return namespace(
+                        "PrivateDnsNamespace",
+                        CreatePrivateDnsNamespaceRequest::builder,
+                        UpdatePrivateDnsNamespaceRequest::builder,
+                        soa(PRIVATE_SOA_TTL))
+                .required("Vpc")
+                .build();
+    }
+
+    private static ResourceHandler publicDnsNamespace() {
+        return namespace(
+                        "PublicDnsNamespace",
+                        CreatePublicDnsNamespaceRequest::builder,
+                        UpdatePublicDnsNamespaceRequest::builder,
+                        soa(PUBLIC_SOA_TTL))
+                .build();
     }
 
     private static Map<String, ?> soa(int ttl) {
@@ -82,23 +89,25 @@ final class CloudMapTypes {
                 .model(create)
                 .tags("Tags")
                 .create(context -> createNamespace(context, create.get()))
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("Description", "Properties")) {
-                        Properties change = context.properties()
-                                .only("Description", "Properties")
-                                .withDefaults(defaults)
-                                .withDefaults(Map.of("Description", ""));
-                        context.call(Properties.EMPTY
-                                .with("Id", context.id())
-                                .with("Namespace", change)
-                                .with("UpdaterRequestId", context.token())
-                                .into(update.get()));
-                    }
-                    updateTags(context);
-                })
+                .configure(context -> configureNamespace(context, update, defaults))
                 .delete(
                         context -> context.call(DeleteNamespaceRequest.builder().id(context.id())),
                         "NamespaceNotFound");
+    }
+
+    private static void configureNamespace(ResourceContext context, Supplier<SdkPojo> update, Map<String, ?> defaults) {
+        if (context.isUpdate() && context.changed("Description", "Properties")) {
+            Properties change = context.properties()
+                    .only("Description", "Properties")
+                    .withDefaults(defaults)
+                    .withDefaults(Map.of("Description", ""));
+            context.call(Properties.EMPTY
+                    .with("Id", context.id())
+                    .with("Namespace", change)
+                    .with("UpdaterRequestId", context.token())
+                    .into(update.get()));
+        }
+        updateTags(context);
     }
 
     private static String createNamespace(ResourceContext context, SdkPojo builder) {

@@ -84,12 +84,7 @@ final class EventBridgeTypes {
                 .model(PutTargetsRequest::builder)
                 .name("Name", MAX_NAME_LENGTH)
                 .tags("Tags")
-                .normalize(rule -> rule.change(
-                        "Targets",
-                        target -> target.change(
-                                "EcsParameters",
-                                ecs -> ecs.renamed("TagList", "Tags")
-                                        .renamed("PlacementStrategies", "PlacementStrategy"))))
+                .normalize(rule -> rule.change("Targets", EventBridgeTypes::normalizeTarget))
                 .create(context -> {
                     String bus =
                             context.properties().text("EventBusName", "default").replaceFirst("^arn:.*:event-bus/", "");
@@ -100,22 +95,28 @@ final class EventBridgeTypes {
                             id, context.callIgnoring(context.request(DescribeRuleRequest.builder()), NOT_FOUND));
                 })
                 .configure(EventBridgeTypes::configureRule)
-                .delete(
-                        context -> {
-                            removeTargets(
-                                    context,
-                                    context
-                                            .call(
-                                                    ofRule(context).into(ListTargetsByRuleRequest.builder()),
-                                                    ListTargetsByRuleResponse.class)
-                                            .targets()
-                                            .stream()
-                                            .map(Target::id)
-                                            .toList());
-                            context.call(context.request(DeleteRuleRequest.builder()));
-                        },
-                        NOT_FOUND)
+                .delete(EventBridgeTypes::deleteRule, NOT_FOUND)
                 .build();
+    }
+
+    private static Properties normalizeTarget(Properties target) {
+        return target.change(
+                "EcsParameters",
+                ecs -> ecs.renamed("TagList", "Tags").renamed("PlacementStrategies", "PlacementStrategy"));
+    }
+
+    private static void deleteRule(ResourceContext context) {
+        removeTargets(context, listTargetIds(context));
+        context.call(context.request(DeleteRuleRequest.builder()));
+    }
+
+    private static List<String> listTargetIds(ResourceContext context) {
+        return context
+                .call(ofRule(context).into(ListTargetsByRuleRequest.builder()), ListTargetsByRuleResponse.class)
+                .targets()
+                .stream()
+                .map(Target::id)
+                .toList();
     }
 
     private static Properties ofRule(ResourceContext context) {

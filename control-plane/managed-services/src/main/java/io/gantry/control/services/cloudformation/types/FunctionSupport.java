@@ -18,15 +18,19 @@ public final class FunctionSupport {
                 .toList();
         return !users.isEmpty()
                 && users.stream()
-                        .allMatch(user -> skipped.test(user.logicalId())
-                                || (user.type().startsWith("Custom::")
-                                        && ResourceTypes.names().contains(user.type())
-                                        && template.template()
-                                                .json()
-                                                .path("Resources")
-                                                .path(user.logicalId())
-                                                .at("/Properties/ServiceToken")
-                                                .toString()
-                                                .matches(".*\\b" + logicalId + "\\b.*")));
+                        .allMatch(user ->
+                                skipped.test(user.logicalId()) || isBuiltInCustomResourceOf(template, logicalId, user));
+    }
+
+    private static boolean isBuiltInCustomResourceOf(BoundTemplate template, String logicalId, Resource user) {
+        return user.type().startsWith("Custom::")
+                && ResourceTypes.names().contains(user.type())
+                && template.template()
+                        .json()
+                        .path("Resources")
+                        .path(user.logicalId())
+                        .at("/Properties/ServiceToken")
+                        .toString()
+                        .matches(".*\\b" + logicalId + "\\b.*");
     }
 }

@@ -135,15 +135,7 @@ final class LogsTypes {
                 .properties("PolicyName", "PolicyDocument")
                 .create(context -> {
                     String name = context.properties().required("PolicyName");
-                    return Upserts.requireNew(
-                            name,
-                            context
-                                    .call(
-                                            DescribeResourcePoliciesRequest.builder(),
-                                            DescribeResourcePoliciesResponse.class)
-                                    .resourcePolicies()
-                                    .stream()
-                                    .anyMatch(policy -> policy.policyName().equals(name)));
+                    return Upserts.requireNew(name, resourcePolicyExists(context, name));
                 })
                 .configure(context -> context.call(context.request(PutResourcePolicyRequest.builder())))
                 .delete(
@@ -151,5 +143,13 @@ final class LogsTypes {
                                 DeleteResourcePolicyRequest.builder().policyName(context.id())),
                         GONE)
                 .build();
+    }
+
+    private static boolean resourcePolicyExists(ResourceContext context, String name) {
+        return context
+                .call(DescribeResourcePoliciesRequest.builder(), DescribeResourcePoliciesResponse.class)
+                .resourcePolicies()
+                .stream()
+                .anyMatch(policy -> policy.policyName().equals(name));
     }
 }

@@ -22,20 +22,22 @@ final class ResourceGroupType {
         return ResourceHandler.of("AWS::ResourceGroups::Group")
                 .properties("Name", "Description", "ResourceQuery")
                 .tags("Tags")
-                .create(context -> {
-                    var group = context.call(
-                                    context.properties()
-                                            .without("ResourceQuery")
-                                            .into(CreateGroupRequest.builder())
-                                            .resourceQuery(query(context)),
-                                    CreateGroupResponse.class)
-                            .group();
-                    context.setAttribute("Arn", group.groupArn());
-                    return group.name();
-                })
+                .create(ResourceGroupType::create)
                 .configure(ResourceGroupType::update)
                 .delete(context -> context.call(DeleteGroupRequest.builder().group(context.id())), "NotFoundException")
                 .build();
+    }
+
+    private static String create(ResourceContext context) {
+        var group = context.call(
+                        context.properties()
+                                .without("ResourceQuery")
+                                .into(CreateGroupRequest.builder())
+                                .resourceQuery(query(context)),
+                        CreateGroupResponse.class)
+                .group();
+        context.setAttribute("Arn", group.groupArn());
+        return group.name();
     }
 
     private static void update(ResourceContext context) {

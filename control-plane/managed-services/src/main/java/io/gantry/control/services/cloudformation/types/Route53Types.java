@@ -37,23 +37,27 @@ final class Route53Types {
     static List<ResourceHandler> all() {
         return List.of(
                 HostedZoneType.handler(),
-                records(
-                                "AWS::Route53::RecordSet",
-                                context -> context.properties().required("Name"))
-                        .model(ResourceRecordSet::builder)
-                        .properties("ResourceRecords")
-                        .unsupported(
-                                "CidrRoutingConfig",
-                                "Failover",
-                                "GeoLocation",
-                                "GeoProximityLocation",
-                                "HealthCheckId",
-                                "Region")
-                        .normalize(set -> set.with(SETS, List.of(set)))
-                        .build(),
+                recordSet(),
                 records("AWS::Route53::RecordSetGroup", ResourceContext::token)
                         .properties(SETS)
                         .build());
+    }
+
+    private static ResourceHandler recordSet() {
+        return records(
+                        "AWS::Route53::RecordSet",
+                        context -> context.properties().required("Name"))
+                .model(ResourceRecordSet::builder)
+                .properties("ResourceRecords")
+                .unsupported(
+                        "CidrRoutingConfig",
+                        "Failover",
+                        "GeoLocation",
+                        "GeoProximityLocation",
+                        "HealthCheckId",
+                        "Region")
+                .normalize(set -> set.with(SETS, List.of(set)))
+                .build();
     }
 
     private static ResourceHandler.Builder records(String type, Function<ResourceContext, String> id) {

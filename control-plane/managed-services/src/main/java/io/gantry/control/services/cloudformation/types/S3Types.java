@@ -76,21 +76,22 @@ final class S3Types {
     }
 
     private static Properties normalizeBucket(Properties bucket) {
-        return bucket.change(
-                        "BucketEncryption",
-                        encryption -> encryption
-                                .change(
-                                        "ServerSideEncryptionConfiguration",
-                                        rule -> rule.renamed(
-                                                "ServerSideEncryptionByDefault", "ApplyServerSideEncryptionByDefault"))
-                                .renamed("ServerSideEncryptionConfiguration", "Rules"))
+        return bucket.change("BucketEncryption", S3Types::normalizeEncryption)
                 .renamed("BucketEncryption", "ServerSideEncryptionConfiguration")
                 .change("CorsConfiguration", cors -> cors.change("CorsRules", S3Types::corsRule))
+                .change("LifecycleConfiguration", S3Types::normalizeLifecycle);
+    }
+
+    private static Properties normalizeEncryption(Properties encryption) {
+        return encryption
                 .change(
-                        "LifecycleConfiguration",
-                        lifecycle -> lifecycle
-                                .without("TransitionDefaultMinimumObjectSize")
-                                .change("Rules", S3Types::lifecycleRule));
+                        "ServerSideEncryptionConfiguration",
+                        rule -> rule.renamed("ServerSideEncryptionByDefault", "ApplyServerSideEncryptionByDefault"))
+                .renamed("ServerSideEncryptionConfiguration", "Rules");
+    }
+
+    private static Properties normalizeLifecycle(Properties lifecycle) {
+        return lifecycle.without("TransitionDefaultMinimumObjectSize").change("Rules", S3Types::lifecycleRule);
     }
 
     private static Properties corsRule(Properties rule) {

@@ -43,25 +43,25 @@ final class SqsTypes {
         return ResourceHandler.of("AWS::SQS::Queue")
                 .allProperties()
                 .tags("Tags")
-                .create(context -> {
-                    String name = context.properties()
-                            .text(
-                                    "QueueName",
-                                    context.generatedName(MAX_GENERATED_NAME)
-                                            + (context.properties().flag("FifoQueue", false) ? ".fifo" : ""));
-                    context.setAttribute(
-                            "QueueName",
-                            Upserts.requireNew(
-                                    name,
-                                    context.callIgnoring(
-                                            GetQueueAttributesRequest.builder().queueUrl(name), GONE)));
-                    context.setAttribute("Arn", context.arn("sqs", name));
-                    return context.identifiedBy(
-                            "QueueUrl", SqsState.url(context.stack().region(), name));
-                })
+                .create(SqsTypes::createQueue)
                 .configure(SqsTypes::configure)
                 .delete(context -> context.call(DeleteQueueRequest.builder().queueUrl(context.id())), GONE)
                 .build();
+    }
+
+    private static String createQueue(ResourceContext context) {
+        String name = context.properties()
+                .text(
+                        "QueueName",
+                        context.generatedName(MAX_GENERATED_NAME)
+                                + (context.properties().flag("FifoQueue", false) ? ".fifo" : ""));
+        context.setAttribute(
+                "QueueName",
+                Upserts.requireNew(
+                        name,
+                        context.callIgnoring(GetQueueAttributesRequest.builder().queueUrl(name), GONE)));
+        context.setAttribute("Arn", context.arn("sqs", name));
+        return context.identifiedBy("QueueUrl", SqsState.url(context.stack().region(), name));
     }
 
     private static void configure(ResourceContext context) {

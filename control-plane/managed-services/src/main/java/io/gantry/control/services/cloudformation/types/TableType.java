@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveResponse;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
 import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughput;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
@@ -89,14 +90,8 @@ final class TableType {
             update.billingMode((String) null);
         }
         var indexes = wanted.globalSecondaryIndexes().stream()
-                .filter(index -> context.changed(INDEXES)
-                        && table.globalSecondaryIndexes().stream()
-                                .anyMatch(held -> held.indexName().equals(index.indexName())
-                                        && differs(index.provisionedThroughput(), held.provisionedThroughput())))
-                .map(index -> GlobalSecondaryIndexUpdate.builder()
-                        .update(it ->
-                                it.indexName(index.indexName()).provisionedThroughput(index.provisionedThroughput()))
-                        .build())
+                .filter(index -> context.changed(INDEXES) && hasOtherThroughput(table, index))
+                .map(TableType::throughputUpdate)
                 .toList();
         context.call(update.provisionedThroughput(
                         differs(wanted.provisionedThroughput(), table.provisionedThroughput())
@@ -108,6 +103,18 @@ final class TableType {
                 "Tags",
                 tags -> tags.into(TagResourceRequest.builder()).resourceArn(arn),
                 keys -> UntagResourceRequest.builder().resourceArn(arn).tagKeys(keys));
+    }
+
+    private static boolean hasOtherThroughput(TableDescription table, GlobalSecondaryIndex index) {
+        return table.globalSecondaryIndexes().stream()
+                .anyMatch(held -> held.indexName().equals(index.indexName())
+                        && differs(index.provisionedThroughput(), held.provisionedThroughput()));
+    }
+
+    private static GlobalSecondaryIndexUpdate throughputUpdate(GlobalSecondaryIndex index) {
+        return GlobalSecondaryIndexUpdate.builder()
+                .update(it -> it.indexName(index.indexName()).provisionedThroughput(index.provisionedThroughput()))
+                .build();
     }
 
     private static boolean differs(@Nullable ProvisionedThroughput wanted, @Nullable SdkPojo held) {
@@ -136,19 +143,14 @@ final class TableType {
             throw new ResourceException(
                     "Local indexes, and the keys and projection of a global index, cannot be changed.");
         }
-        var next = Stream.concat(
-                        context.previous().objects(INDEXES).stream()
-                                .map(each -> each.required("IndexName"))
-                                .filter(name -> held.contains(name) && !named.contains(name))
-                                .map(name -> GlobalSecondaryIndexUpdate.builder()
-                                        .delete(it -> it.indexName(name))
-                                        .build()),
-                        wanted.globalSecondaryIndexes().stream()
-                                .filter(index -> !held.contains(index.indexName()))
-                                .map(index -> GlobalSecondaryIndexUpdate.builder()
-                                        .create(it -> ModelCopy.into(it, index))
-                                        .build()))
-                .findFirst();
+        Stream<GlobalSecondaryIndexUpdate> deletions = context.previous().objects(INDEXES).stream()
+                .map(each -> each.required("IndexName"))
+                .filter(name -> held.contains(name) && !named.contains(name))
+                .map(TableType::indexDeletion);
+        Stream<GlobalSecondaryIndexUpdate> creations = wanted.globalSecondaryIndexes().stream()
+                .filter(index -> !held.contains(index.indexName()))
+                .map(TableType::indexCreation);
+        var next = Stream.concat(deletions, creations).findFirst();
         if (next.isPresent()) {
             context.call(UpdateTableRequest.builder()
                     .tableName(context.id())
@@ -162,20 +164,35 @@ final class TableType {
         return true;
     }
 
+    private static GlobalSecondaryIndexUpdate indexDeletion(String name) {
+        return GlobalSecondaryIndexUpdate.builder()
+                .delete(it -> it.indexName(name))
+                .build();
+    }
+
+    private static GlobalSecondaryIndexUpdate indexCreation(GlobalSecondaryIndex index) {
+        return GlobalSecondaryIndexUpdate.builder()
+                .create(it -> ModelCopy.into(it, index))
+                .build();
+    }
+
     /** What cannot change of the local indexes, and of these global ones. */
     private static Set<List<String>> keys(SdkPojo table, List<String> global) {
         return Stream.concat(
                         RequestMembers.structures(table, "LocalSecondaryIndexes").stream(),
                         RequestMembers.structures(table, INDEXES).stream()
                                 .filter(index -> global.contains(RequestMembers.text(index, "IndexName"))))
-                .map(index -> Stream.concat(
-                                RequestMembers.texts(
-                                        index, "IndexName", "KeySchema.AttributeName", "Projection.ProjectionType")
-                                        .stream(),
-                                RequestMembers.texts(index, "Projection.NonKeyAttributes").stream()
-                                        .sorted())
-                        .toList())
+                .map(TableType::immutableMembers)
                 .collect(Collectors.toSet());
+    }
+
+    private static List<String> immutableMembers(SdkPojo index) {
+        return Stream.concat(
+                        RequestMembers.texts(index, "IndexName", "KeySchema.AttributeName", "Projection.ProjectionType")
+                                .stream(),
+                        RequestMembers.texts(index, "Projection.NonKeyAttributes").stream()
+                                .sorted())
+                .toList();
     }
 
     private static void setTimeToLive(ResourceContext context) {

@@ -206,11 +206,8 @@ final class AppRevisions {
                 request,
                 REVISIONS
                         .list(context.state(), application)
-                        .filter(row -> request.s3Bucket() == null
-                                && excluded
-                                        != (deployed.contains(row.id())
-                                                ? ListStateFilterAction.EXCLUDE
-                                                : ListStateFilterAction.INCLUDE)),
+                        .filter(row ->
+                                request.s3Bucket() == null && excluded != excludingAction(deployed.contains(row.id()))),
                 row -> String.format(
                         Locale.ROOT, "%019d %s", sortTime(row.model().info(), request.sortBy()), row.id()),
                 request.sortOrder() == SortOrder.DESCENDING ? Comparator.reverseOrder() : Comparator.naturalOrder());
@@ -220,6 +217,10 @@ final class AppRevisions {
                         .toList())
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static ListStateFilterAction excludingAction(boolean deployed) {
+        return deployed ? ListStateFilterAction.EXCLUDE : ListStateFilterAction.INCLUDE;
     }
 
     private static long sortTime(GenericRevisionInfo info, @Nullable ApplicationRevisionSortBy order) {

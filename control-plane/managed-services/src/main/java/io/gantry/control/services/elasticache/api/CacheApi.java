@@ -76,20 +76,23 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
             Resource<Cache> row = configured(context, request, Resource.of(kind.id(name), cache), commands);
             ServerRequests.requireWorkers(context, 1, false);
             if (isGroup) {
-                commands.add(new ResourceCommands.PutResource(Resource.of(
-                                CacheResources.CLUSTERS.id(CacheState.clusterName(row)),
-                                new Cache(
-                                        cache.serverId(),
-                                        row.model().settings(),
-                                        cache.host(),
-                                        cache.passwords(),
-                                        false,
-                                        Intent.CREATE,
-                                        name))
-                        .withTags(RequestMembers.tags(request))));
+                commands.add(new ResourceCommands.PutResource(clusterOfGroup(request, name, cache, row)));
             }
             return row;
         }));
+    }
+
+    private static Resource<Cache> clusterOfGroup(SdkPojo request, String name, Cache cache, Resource<Cache> group) {
+        var cluster = new Cache(
+                cache.serverId(),
+                group.model().settings(),
+                cache.host(),
+                cache.passwords(),
+                false,
+                Intent.CREATE,
+                name);
+        return Resource.of(CacheResources.CLUSTERS.id(CacheState.clusterName(group)), cluster)
+                .withTags(RequestMembers.tags(request));
     }
 
     SdkPojo modify(RequestContext context, SdkPojo request) {
@@ -188,20 +191,31 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                         old.serverId(),
                         next.build(),
                         old.host(),
-                        tokens == null
-                                ? old.passwords()
-                                : new Passwords(
-                                        ServerRequests.encrypt(context, tokens),
-                                        old.passwords().admin()),
+                        passwordsWith(context, old, tokens),
                         hasToken,
                         old.intent(),
                         null))
-                .withReferences(Stream.of(
-                                groups.stream().map(Ec2State.GROUPS::reference),
-                                RowIds.references(context.state(), EngineState.SUBNET_GROUPS, subnets.id()),
-                                RowIds.references(context.state(), EngineState.PARAMETER_GROUPS, parameters.id()))
-                        .flatMap(each -> each)
-                        .toList());
+                .withReferences(references(context, parameters, subnets, groups));
+    }
+
+    private static Passwords passwordsWith(RequestContext context, Cache old, @Nullable String tokens) {
+        return tokens == null
+                ? old.passwords()
+                : new Passwords(
+                        ServerRequests.encrypt(context, tokens), old.passwords().admin());
+    }
+
+    private static List<String> references(
+            RequestContext context,
+            Resource<EngineState.ParameterGroup> parameters,
+            Resource<EngineState.SubnetGroup> subnets,
+            List<String> groups) {
+        return Stream.of(
+                        groups.stream().map(Ec2State.GROUPS::reference),
+                        RowIds.references(context.state(), EngineState.SUBNET_GROUPS, subnets.id()),
+                        RowIds.references(context.state(), EngineState.PARAMETER_GROUPS, parameters.id()))
+                .flatMap(each -> each)
+                .toList();
     }
 
     /** The accepted tokens, the newest first; null if they stay. A rotation keeps the last one. */

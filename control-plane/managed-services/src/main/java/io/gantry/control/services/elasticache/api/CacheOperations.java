@@ -8,6 +8,7 @@ import static io.gantry.control.services.engines.api.RowKind.INVALID;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
@@ -15,6 +16,7 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.AddTagsToResourceRequest;
 import software.amazon.awssdk.services.elasticache.model.CreateCacheClusterRequest;
 import software.amazon.awssdk.services.elasticache.model.CreateCacheParameterGroupRequest;
@@ -84,18 +86,20 @@ public final class CacheOperations {
                         .rejects("ReplicationGroupId"),
                 "NumCacheNodes=1 NetworkType=ipv4");
         configures(service.write(ModifyCacheClusterRequest.class, api::modify).on(cluster), "NumCacheNodes=1");
-        service.read(
-                        DescribeCacheClustersRequest.class,
-                        (context, request) -> CLUSTERS.describe(
-                                context,
-                                request,
-                                row -> row.model().group() == null
-                                        || !Boolean.TRUE.equals(request.showCacheClustersNotInReplicationGroups()),
-                                row -> CacheViews.of(context.scope(), row)))
+        service.read(DescribeCacheClustersRequest.class, CacheOperations::describeClusters)
                 .on(cluster)
                 .withoutEffect("ShowCacheNodeInfo");
         service.write(RebootCacheClusterRequest.class, api::reboot).on(cluster);
         service.write(DeleteCacheClusterRequest.class, api::delete).on(cluster).rejects("FinalSnapshotIdentifier");
+    }
+
+    private static SdkPojo describeClusters(RequestContext context, DescribeCacheClustersRequest request) {
+        return CLUSTERS.describe(
+                context,
+                request,
+                row -> row.model().group() == null
+                        || !Boolean.TRUE.equals(request.showCacheClustersNotInReplicationGroups()),
+                row -> CacheViews.of(context.scope(), row));
     }
 
     private static void groups(ServiceApi service, CacheApi api) {

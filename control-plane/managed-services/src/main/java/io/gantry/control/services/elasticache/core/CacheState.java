@@ -61,6 +61,15 @@ public final class CacheState implements ServerOwner {
         var settings = cache.settings();
         Resources size = Check.present(ServerSpec.sizeOf("cache.", settings.cacheNodeType()), row.id());
         var subnets = EngineState.subnetGroup(state, RowIds.of(SUBNET_GROUP_TYPE, settings.cacheSubnetGroupName()));
+        var storage = new ServerSpec.Storage(
+                Math.ceilDiv(DISK_PER_MEMORY * size.memoryMib(), 1_024), settings.atRestEncryptionEnabled(), null);
+        var network = new ServerSpec.Network(
+                subnets.vpcId(),
+                subnets.subnets(),
+                settings.securityGroupIds(),
+                settings.port(),
+                false,
+                List.of(cache.host()));
         return new ServerView(
                 state,
                 new ServerSpec(
@@ -69,17 +78,8 @@ public final class CacheState implements ServerOwner {
                         Engine.Version.parse("valkey"),
                         cache.intent(),
                         size,
-                        new ServerSpec.Storage(
-                                Math.ceilDiv(DISK_PER_MEMORY * size.memoryMib(), 1_024),
-                                settings.atRestEncryptionEnabled(),
-                                null),
-                        new ServerSpec.Network(
-                                subnets.vpcId(),
-                                subnets.subnets(),
-                                settings.securityGroupIds(),
-                                settings.port(),
-                                false,
-                                List.of(cache.host())),
+                        storage,
+                        network,
                         new ServerSpec.Access("", "", cache.passwords(), settings.transitEncryptionEnabled()),
                         new TreeMap<>(EngineState.parameters(
                                 state, RowIds.of(PARAMETER_GROUP_TYPE, settings.cacheParameterGroupName()))),

@@ -37,29 +37,23 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
             Class<? extends SdkPojo> modify,
             Class<? extends SdkPojo> delete) {
         service.write(create, this::create).creates(kind.resource());
-        service.read(
-                        describe,
-                        (context, request) ->
-                                kind.describe(context, request, _ -> true, row -> view(context.scope(), row)))
-                .on(kind.resource())
-                .otherMembers(ParameterGroupApi.IGNORED_FILTERS);
-        service.write(
-                        modify,
-                        (context, request) -> kind.respond(
-                                request,
-                                view(
-                                        context.scope(),
-                                        kind.update(
-                                                context,
-                                                request,
-                                                (row, commands) ->
-                                                        configured(context.state(), row, request, commands)))))
-                .on(kind.resource());
-        service.writeVoid(
-                        delete,
-                        (context, request) ->
-                                kind.withOwnErrors(() -> kind.resource().delete(context, request)))
-                .on(kind.resource());
+        service.read(describe, this::describe).on(kind.resource()).otherMembers(ParameterGroupApi.IGNORED_FILTERS);
+        service.write(modify, this::modify).on(kind.resource());
+        service.writeVoid(delete, this::delete).on(kind.resource());
+    }
+
+    private SdkPojo describe(RequestContext context, SdkPojo request) {
+        return kind.describe(context, request, _ -> true, row -> view(context.scope(), row));
+    }
+
+    private SdkPojo modify(RequestContext context, SdkPojo request) {
+        Resource<SubnetGroup> modified =
+                kind.update(context, request, (row, commands) -> configured(context.state(), row, request, commands));
+        return kind.respond(request, view(context.scope(), modified));
+    }
+
+    private void delete(RequestContext context, SdkPojo request) {
+        kind.withOwnErrors(() -> kind.resource().delete(context, request));
     }
 
     private SdkPojo create(RequestContext context, SdkPojo request) {
@@ -71,14 +65,13 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
                 request,
                 view(
                         context.scope(),
-                        kind.create(
-                                context,
-                                request,
-                                commands -> configured(
-                                        context.state(),
-                                        Resource.of(kind.id(name), new SubnetGroup("", "", List.of())),
-                                        request,
-                                        commands))));
+                        kind.create(context, request, commands -> newGroup(context, request, name, commands))));
+    }
+
+    private Resource<SubnetGroup> newGroup(
+            RequestContext context, SdkPojo request, String name, List<Command> commands) {
+        return configured(
+                context.state(), Resource.of(kind.id(name), new SubnetGroup("", "", List.of())), request, commands);
     }
 
     private Resource<SubnetGroup> configured(
@@ -120,15 +113,17 @@ public record SubnetGroupApi(RowKind<SubnetGroup> kind) {
                 "SubnetGroupStatus",
                 "Complete",
                 "Subnets",
-                row.model().subnets().stream()
-                        .map(id -> Map.of(
-                                "SubnetIdentifier",
-                                id,
-                                "SubnetStatus",
-                                "Active",
-                                "SubnetAvailabilityZone",
-                                Map.of("Name", zoneOf(scope.state(), id))))
-                        .toList()));
+                row.model().subnets().stream().map(id -> subnetView(scope, id)).toList()));
         return members;
+    }
+
+    private static Map<String, Object> subnetView(Scope scope, String id) {
+        return Map.of(
+                "SubnetIdentifier",
+                id,
+                "SubnetStatus",
+                "Active",
+                "SubnetAvailabilityZone",
+                Map.of("Name", zoneOf(scope.state(), id)));
     }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -97,20 +98,24 @@ public final class ServerController implements RegionLoop.Step {
 
     private CompletableFuture<?> provision(RegionLoop.Scope scope, ServerView view, Progress progress) {
         return CompletableFuture.completedFuture(view)
-                .thenCompose(_ -> CompletableFuture.allOf(
-                        Provisioning.steps(
-                                        view,
-                                        images.get(view.spec().version()),
-                                        scope.node().ids()::deployment)
-                                .stream()
-                                .map(step -> take(scope, step))
-                                .toArray(CompletableFuture<?>[]::new)))
+                .thenCompose(_ -> takeProvisioningSteps(scope, view))
                 .whenComplete((_, failure) -> {
                     progress.retryAtMillis = millis() + RETRY_MILLIS;
                     progress.complaint = failure == null
                             ? null
                             : NodeCalls.error(failure).awsErrorDetails().errorMessage();
                 });
+    }
+
+    private CompletionStage<Void> takeProvisioningSteps(RegionLoop.Scope scope, ServerView view) {
+        return CompletableFuture.allOf(
+                Provisioning.steps(
+                                view,
+                                images.get(view.spec().version()),
+                                scope.node().ids()::deployment)
+                        .stream()
+                        .map(step -> take(scope, step))
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private static CompletableFuture<?> take(RegionLoop.Scope scope, Step step) {

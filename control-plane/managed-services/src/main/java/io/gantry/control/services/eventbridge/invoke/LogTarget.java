@@ -46,21 +46,7 @@ final class LogTarget {
         CompletableFuture<?> created = CompletableFuture.completedFuture(Reply.DONE);
         if (scope.state().get(LogsState.STREAMS, LogStream.key(group, stream)) == null) {
             authorize(scope, invocation, Permission.of("logs:CreateLogStream", streamArn));
-            created = calls.call(
-                            account,
-                            CreateLogStreamRequest.builder()
-                                    .logGroupName(group)
-                                    .logStreamName(stream)
-                                    .build(),
-                            SdkPojo.class,
-                            null)
-                    .exceptionallyCompose(failure -> NodeCalls.error(failure)
-                                    .awsErrorDetails()
-                                    .errorCode()
-                                    .equals("ResourceAlreadyExistsException")
-                            ? CompletableFuture.completedFuture(
-                                    CreateLogStreamResponse.builder().build())
-                            : CompletableFuture.failedFuture(failure));
+            created = createStream(calls, account, group, stream);
         }
         var put = PutLogEventsRequest.builder()
                 .logGroupName(group)
@@ -71,6 +57,22 @@ final class LogTarget {
                         .build())
                 .build();
         return created.thenCompose(_ -> calls.call(account, put, SdkPojo.class, invocation.id()));
+    }
+
+    private static CompletableFuture<?> createStream(NodeCalls calls, Identity account, String group, String stream) {
+        var request = CreateLogStreamRequest.builder()
+                .logGroupName(group)
+                .logStreamName(stream)
+                .build();
+        return calls.call(account, request, SdkPojo.class, null)
+                .exceptionallyCompose(failure -> alreadyExists(failure)
+                        ? CompletableFuture.completedFuture(
+                                CreateLogStreamResponse.builder().build())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean alreadyExists(Throwable failure) {
+        return NodeCalls.error(failure).awsErrorDetails().errorCode().equals("ResourceAlreadyExistsException");
     }
 
     /** A transformer for a log group produces an object with the member {@code message}. */

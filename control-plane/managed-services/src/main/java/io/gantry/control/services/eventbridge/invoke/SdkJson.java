@@ -6,6 +6,7 @@ import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -60,14 +61,16 @@ public final class SdkJson {
             } else if (strict) {
                 throw new IllegalArgumentException(
                         "The input has the unknown member '%.100s'. Valid members there are %s."
-                                .formatted(
-                                        field.getKey(),
-                                        structure.members().values().stream()
-                                                .map(each -> each.name())
-                                                .sorted()
-                                                .toList()));
+                                .formatted(field.getKey(), memberNames(structure)));
             }
         }
         return copy;
+    }
+
+    private static List<String> memberNames(Shape.Structure structure) {
+        return structure.members().values().stream()
+                .map(each -> each.name())
+                .sorted()
+                .toList();
     }
 }

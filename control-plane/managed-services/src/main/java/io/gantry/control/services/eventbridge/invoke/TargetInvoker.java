@@ -16,10 +16,12 @@ import io.gantry.control.services.sns.api.TopicPolicies;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsResponse;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
+import software.amazon.awssdk.services.sqs.model.SendMessageRequest;
 
 /** Makes one attempt to invoke a target. */
 public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
@@ -38,20 +40,7 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
         return switch (Check.present(TargetKind.of(arn), arn)) {
             case ECS_TASK -> call(scope, invocation, TargetRequests.runTask(invocation));
             case QUEUE ->
-                deliver(
-                        scope,
-                        invocation,
-                        invocation.target().roleArn() != null,
-                        Destinations.message(arn, invocation.payload(), Map.of())
-                                .messageGroupId(
-                                        RequestMembers.isEmpty(
-                                                        invocation.target().sqsParameters())
-                                                ? null
-                                                : invocation
-                                                        .target()
-                                                        .sqsParameters()
-                                                        .messageGroupId())
-                                .build());
+                deliver(scope, invocation, invocation.target().roleArn() != null, queueMessage(invocation, arn));
             case TOPIC -> publish(scope, invocation);
             case OPERATION -> call(scope, invocation, TargetRequests.operation(arn, invocation.payload()));
             case EVENT_BUS -> throw new IllegalArgumentException("An event bus is invoked through PutEvents.");
@@ -73,6 +62,18 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                         .postJson(scope.node().calls().webhooks(scope.region().account()), invocation.payload());
             }
         };
+    }
+
+    private static SendMessageRequest queueMessage(Invocation invocation, String arn) {
+        return Destinations.message(arn, invocation.payload(), Map.of())
+                .messageGroupId(messageGroupId(invocation))
+                .build();
+    }
+
+    private static @Nullable String messageGroupId(Invocation invocation) {
+        return RequestMembers.isEmpty(invocation.target().sqsParameters())
+                ? null
+                : invocation.target().sqsParameters().messageGroupId();
     }
 
     /** Sends an invocation that was given up to its target's dead-letter queue, if that has one. Never throws. */
@@ -109,13 +110,15 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                 : scope.node()
                         .calls()
                         .callAs(
-                                new ServicePrincipal(
-                                        invocation.principal(),
-                                        invocation.sourceArn(),
-                                        scope.region().account()),
+                                servicePrincipal(scope, invocation),
                                 scope.region().region(),
                                 request,
                                 invocation.id());
+    }
+
+    private static ServicePrincipal servicePrincipal(RegionLoop.Scope scope, Invocation invocation) {
+        return new ServicePrincipal(
+                invocation.principal(), invocation.sourceArn(), scope.region().account());
     }
 
     private static CompletableFuture<?> publish(RegionLoop.Scope scope, Invocation invocation) {

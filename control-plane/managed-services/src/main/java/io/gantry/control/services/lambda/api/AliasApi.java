@@ -35,49 +35,51 @@ public final class AliasApi {
     private AliasApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(
-                        CreateAliasRequest.class,
-                        (context, request) -> put(context, request, CreateAliasResponse.builder(), function -> {
-                                    CONFLICT.unless(
-                                            !function.aliases().containsKey(request.name()),
-                                            "Alias already exists: " + request.name());
-                                    INVALID.unless(
-                                            function.aliases().size() < MAX_ALIASES
-                                                    && request.name().matches("(?!\\d+$)[\\w-]+"),
-                                            "A function can have 100 aliases, whose names are not numbers.");
-                                    return AliasConfiguration.builder()
-                                            .aliasArn(function.latest().config().functionArn() + ':' + request.name())
-                                            .description("")
-                                            .build();
-                                })
-                                .build())
-                .on(FUNCTION);
-        service.write(
-                        UpdateAliasRequest.class,
-                        (context, request) -> put(context, request, UpdateAliasResponse.builder(), function -> {
-                                    AliasConfiguration old = get(function, request);
-                                    LambdaResources.requireRevision(request, old.revisionId());
-                                    return old;
-                                })
-                                .build())
-                .on(FUNCTION);
-        service.writeVoid(
-                        DeleteAliasRequest.class,
-                        (context, request) -> LambdaResources.update(
-                                context,
-                                request,
-                                function -> function.aliases().containsKey(request.name())
-                                        ? function.without(request.name())
-                                        : function))
-                .on(FUNCTION);
-        service.read(
-                        GetAliasRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        GetAliasResponse.builder(),
-                                        get(FUNCTION.get(context, request).model(), request))
-                                .build())
-                .on(FUNCTION);
+        service.write(CreateAliasRequest.class, AliasApi::create).on(FUNCTION);
+        service.write(UpdateAliasRequest.class, AliasApi::update).on(FUNCTION);
+        service.writeVoid(DeleteAliasRequest.class, AliasApi::delete).on(FUNCTION);
+        service.read(GetAliasRequest.class, AliasApi::getAlias).on(FUNCTION);
         service.read(ListAliasesRequest.class, AliasApi::list).on(FUNCTION);
+    }
+
+    private static CreateAliasResponse create(RequestContext context, CreateAliasRequest request) {
+        return put(context, request, CreateAliasResponse.builder(), function -> newAlias(request, function))
+                .build();
+    }
+
+    private static AliasConfiguration newAlias(CreateAliasRequest request, FunctionRow function) {
+        CONFLICT.unless(!function.aliases().containsKey(request.name()), "Alias already exists: " + request.name());
+        INVALID.unless(
+                function.aliases().size() < MAX_ALIASES && request.name().matches("(?!\\d+$)[\\w-]+"),
+                "A function can have 100 aliases, whose names are not numbers.");
+        return AliasConfiguration.builder()
+                .aliasArn(function.latest().config().functionArn() + ':' + request.name())
+                .description("")
+                .build();
+    }
+
+    private static UpdateAliasResponse update(RequestContext context, UpdateAliasRequest request) {
+        return put(context, request, UpdateAliasResponse.builder(), function -> {
+                    AliasConfiguration old = get(function, request);
+                    LambdaResources.requireRevision(request, old.revisionId());
+                    return old;
+                })
+                .build();
+    }
+
+    private static void delete(RequestContext context, DeleteAliasRequest request) {
+        LambdaResources.update(
+                context,
+                request,
+                function ->
+                        function.aliases().containsKey(request.name()) ? function.without(request.name()) : function);
+    }
+
+    private static GetAliasResponse getAlias(RequestContext context, GetAliasRequest request) {
+        return ModelCopy.into(
+                        GetAliasResponse.builder(),
+                        get(FUNCTION.get(context, request).model(), request))
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListAliasesRequest request) {

@@ -15,6 +15,7 @@ import io.gantry.control.services.s3.api.ObjectReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -79,14 +80,7 @@ public record CodeUploads(Authorizer authorizer) {
             if (code.zipFile() != null) {
                 code.zipFile().asInputStream().transferTo(out);
             } else {
-                new ObjectReader(context.node(), authorizer)
-                        .copy(
-                                context.caller().identity(),
-                                code.s3Bucket(),
-                                code.s3Key(),
-                                code.s3ObjectVersion(),
-                                FunctionCalls.MAX_UNZIPPED_BYTES,
-                                out);
+                copyFromS3(context, code, out);
             }
             return Base64.getEncoder().encodeToString(out.getMessageDigest().digest());
         } catch (AwsServiceException error) {
@@ -97,6 +91,17 @@ public record CodeUploads(Authorizer authorizer) {
                                     error.awsErrorDetails().errorCode(),
                                     error.awsErrorDetails().errorMessage()));
         }
+    }
+
+    private void copyFromS3(RequestContext context, FunctionCode code, OutputStream target) {
+        new ObjectReader(context.node(), authorizer)
+                .copy(
+                        context.caller().identity(),
+                        code.s3Bucket(),
+                        code.s3Key(),
+                        code.s3ObjectVersion(),
+                        FunctionCalls.MAX_UNZIPPED_BYTES,
+                        target);
     }
 
     private static void validate(Path file) throws IOException {
@@ -140,13 +145,7 @@ public record CodeUploads(Authorizer authorizer) {
                 BatchGetImageRequest.builder()
                         .registryId(repository.region().account())
                         .repositoryName(repository.name())
-                        .imageIds(ImageIdentifier.builder()
-                                .imageDigest(named.digest())
-                                .imageTag(
-                                        named.digest() == null
-                                                ? Objects.requireNonNullElse(named.tag(), "latest")
-                                                : null)
-                                .build())
+                        .imageIds(imageId(named))
                         .build());
         INVALID.unless(
                 !found.images().isEmpty()
@@ -154,5 +153,12 @@ public record CodeUploads(Authorizer authorizer) {
                 "Source image " + uri + " does not exist in this region. Provide a valid source image.");
         String digest = found.images().getFirst().imageId().imageDigest();
         return new FunctionRevision.Code(null, uri, named.pinnedTo(digest), digest.replace("sha256:", ""));
+    }
+
+    private static ImageIdentifier imageId(ImageReference reference) {
+        return ImageIdentifier.builder()
+                .imageDigest(reference.digest())
+                .imageTag(reference.digest() == null ? Objects.requireNonNullElse(reference.tag(), "latest") : null)
+                .build();
     }
 }

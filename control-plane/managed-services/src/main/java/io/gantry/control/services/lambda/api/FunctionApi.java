@@ -54,17 +54,7 @@ public record FunctionApi(CodeUploads uploads) {
         configuring(service.write(CreateFunctionRequest.class, this::create).creates(FUNCTION))
                 .rejects("CodeSigningConfigArn", "TenancyConfig", "PublishTo", "Code.SourceKMSKeyArn")
                 .withoutEffect("Architectures");
-        configuring(service.write(
-                        UpdateFunctionConfigurationRequest.class,
-                        (context, request) -> FunctionReads.describe(
-                                        context,
-                                        UpdateFunctionConfigurationResponse.builder(),
-                                        change(
-                                                context,
-                                                request,
-                                                false,
-                                                old -> FunctionSettings.apply(context, old, request)))
-                                .build())
+        configuring(service.write(UpdateFunctionConfigurationRequest.class, FunctionApi::updateConfiguration)
                 .on(FUNCTION));
         service.write(UpdateFunctionCodeRequest.class, this::updateCode)
                 .on(FUNCTION)
@@ -75,6 +65,14 @@ public record FunctionApi(CodeUploads uploads) {
                 .on(FUNCTION)
                 .rejects("PublishTo");
         service.writeVoid(DeleteFunctionRequest.class, FunctionApi::delete).on(QUALIFIED);
+    }
+
+    private static UpdateFunctionConfigurationResponse updateConfiguration(
+            RequestContext context, UpdateFunctionConfigurationRequest request) {
+        FunctionRevision changed =
+                change(context, request, false, old -> FunctionSettings.apply(context, old, request));
+        return FunctionReads.describe(context, UpdateFunctionConfigurationResponse.builder(), changed)
+                .build();
     }
 
     private static Operation<?> configuring(Operation<?> operation) {

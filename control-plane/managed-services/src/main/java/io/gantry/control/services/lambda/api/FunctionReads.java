@@ -35,37 +35,46 @@ public final class FunctionReads {
 
     public static void declare(ServiceApi service) {
         service.read(GetFunctionRequest.class, FunctionReads::get).on(QUALIFIED);
-        service.read(
-                        GetFunctionConfigurationRequest.class,
-                        (context, request) -> describe(
-                                        context, GetFunctionConfigurationResponse.builder(), named(context, request))
-                                .build())
+        service.read(GetFunctionConfigurationRequest.class, FunctionReads::getConfiguration)
                 .on(QUALIFIED);
-        service.read(
-                        GetFunctionCodeSigningConfigRequest.class,
-                        (context, request) -> GetFunctionCodeSigningConfigResponse.builder()
-                                .functionName(FUNCTION.get(context, request).id())
-                                .codeSigningConfigArn("")
-                                .build())
+        service.read(GetFunctionCodeSigningConfigRequest.class, FunctionReads::getCodeSigningConfig)
                 .on(FUNCTION);
-        service.read(
-                        ListFunctionsRequest.class,
-                        (context, request) -> list(
-                                context,
-                                request,
-                                FUNCTION.list(context.scope())
-                                        .flatMap(row -> request.functionVersion() == null
-                                                ? Stream.of(row.model().latest())
-                                                : versions(context, row))))
-                .rejects("MasterRegion");
-        service.read(ListVersionsByFunctionRequest.class, (context, request) -> {
-                    var page = list(context, request, versions(context, FUNCTION.get(context, request)));
-                    return ListVersionsByFunctionResponse.builder()
-                            .versions(page.functions())
-                            .nextMarker(page.nextMarker())
-                            .build();
-                })
+        service.read(ListFunctionsRequest.class, FunctionReads::listFunctions).rejects("MasterRegion");
+        service.read(ListVersionsByFunctionRequest.class, FunctionReads::listVersions)
                 .on(FUNCTION);
+    }
+
+    private static GetFunctionConfigurationResponse getConfiguration(
+            RequestContext context, GetFunctionConfigurationRequest request) {
+        return describe(context, GetFunctionConfigurationResponse.builder(), named(context, request))
+                .build();
+    }
+
+    private static GetFunctionCodeSigningConfigResponse getCodeSigningConfig(
+            RequestContext context, GetFunctionCodeSigningConfigRequest request) {
+        return GetFunctionCodeSigningConfigResponse.builder()
+                .functionName(FUNCTION.get(context, request).id())
+                .codeSigningConfigArn("")
+                .build();
+    }
+
+    private static ListFunctionsResponse listFunctions(RequestContext context, ListFunctionsRequest request) {
+        return list(
+                context,
+                request,
+                FUNCTION.list(context.scope())
+                        .flatMap(row -> request.functionVersion() == null
+                                ? Stream.of(row.model().latest())
+                                : versions(context, row)));
+    }
+
+    private static ListVersionsByFunctionResponse listVersions(
+            RequestContext context, ListVersionsByFunctionRequest request) {
+        var page = list(context, request, versions(context, FUNCTION.get(context, request)));
+        return ListVersionsByFunctionResponse.builder()
+                .versions(page.functions())
+                .nextMarker(page.nextMarker())
+                .build();
     }
 
     static <B extends SdkPojo> B describe(RequestContext context, B builder, FunctionRevision revision) {

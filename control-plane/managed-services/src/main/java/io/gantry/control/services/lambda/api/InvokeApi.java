@@ -121,18 +121,22 @@ public record InvokeApi(Invoker invoker) {
                             "2000 events are waiting for this function.");
             try {
                 return Resource.of(
-                        name.name() + ':' + context.node().ids().uuid(),
-                        new LambdaState.StoredEvent(
-                                LambdaResources.arn(context, name),
-                                context.node().contents(account, account).write(new ByteArrayInputStream(payload)),
-                                0,
-                                context.node().clock().nowMillis(),
-                                null));
+                        name.name() + ':' + context.node().ids().uuid(), storedEvent(context, name, payload, account));
             } catch (IOException failure) {
                 throw AwsErrors.unavailable("The event was not stored: " + failure.getMessage());
             } finally {
                 context.log().restartTimeout();
             }
         });
+    }
+
+    private static LambdaState.StoredEvent storedEvent(
+            RequestContext context, FunctionName name, byte[] payload, String account) throws IOException {
+        return new LambdaState.StoredEvent(
+                LambdaResources.arn(context, name),
+                context.node().contents(account, account).write(new ByteArrayInputStream(payload)),
+                0,
+                context.node().clock().nowMillis(),
+                null);
     }
 }

@@ -33,60 +33,72 @@ public final class InvokeConfigApi {
     private InvokeConfigApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(PutFunctionConcurrencyRequest.class, (context, request) -> {
-                    INVALID.unless(
-                            request.reservedConcurrentExecutions() <= MAX_RESERVED,
-                            "ReservedConcurrentExecutions can be at most 900.");
-                    LambdaResources.update(
-                            context,
-                            request,
-                            function -> function.withConcurrency(request.reservedConcurrentExecutions()));
-                    return ModelCopy.into(PutFunctionConcurrencyResponse.builder(), request)
-                            .build();
-                })
+        service.write(PutFunctionConcurrencyRequest.class, InvokeConfigApi::putConcurrency)
                 .on(FUNCTION);
-        service.writeVoid(
-                        DeleteFunctionConcurrencyRequest.class,
-                        (context, request) ->
-                                LambdaResources.update(context, request, function -> function.withConcurrency(null)))
+        service.writeVoid(DeleteFunctionConcurrencyRequest.class, InvokeConfigApi::deleteConcurrency)
                 .on(FUNCTION);
-        service.read(
-                        GetFunctionConcurrencyRequest.class,
-                        (context, request) -> GetFunctionConcurrencyResponse.builder()
-                                .reservedConcurrentExecutions(
-                                        FUNCTION.get(context, request).model().reservedConcurrency())
-                                .build())
+        service.read(GetFunctionConcurrencyRequest.class, InvokeConfigApi::getConcurrency)
                 .on(FUNCTION);
-        service.write(
-                        PutFunctionEventInvokeConfigRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        PutFunctionEventInvokeConfigResponse.builder(),
-                                        put(context, request, FunctionEventInvokeConfig.builder()))
-                                .build())
+        service.write(PutFunctionEventInvokeConfigRequest.class, InvokeConfigApi::putInvokeConfig)
                 .on(QUALIFIED);
-        service.write(
-                        UpdateFunctionEventInvokeConfigRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        UpdateFunctionEventInvokeConfigResponse.builder(),
-                                        put(context, request, get(context, request).toBuilder()))
-                                .build())
+        service.write(UpdateFunctionEventInvokeConfigRequest.class, InvokeConfigApi::updateInvokeConfig)
                 .on(QUALIFIED);
-        service.read(
-                        GetFunctionEventInvokeConfigRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        GetFunctionEventInvokeConfigResponse.builder(), get(context, request))
-                                .build())
+        service.read(GetFunctionEventInvokeConfigRequest.class, InvokeConfigApi::getInvokeConfig)
                 .on(QUALIFIED);
-        service.writeVoid(
-                        DeleteFunctionEventInvokeConfigRequest.class,
-                        (context, request) -> LambdaResources.update(
-                                context,
-                                request,
-                                function -> function.withInvokeConfig(
-                                        FunctionName.parse(get(context, request).functionArn())
-                                                .qualifier(),
-                                        null)))
+        service.writeVoid(DeleteFunctionEventInvokeConfigRequest.class, InvokeConfigApi::deleteInvokeConfig)
                 .on(QUALIFIED);
+    }
+
+    private static PutFunctionConcurrencyResponse putConcurrency(
+            RequestContext context, PutFunctionConcurrencyRequest request) {
+        INVALID.unless(
+                request.reservedConcurrentExecutions() <= MAX_RESERVED,
+                "ReservedConcurrentExecutions can be at most 900.");
+        LambdaResources.update(
+                context, request, function -> function.withConcurrency(request.reservedConcurrentExecutions()));
+        return ModelCopy.into(PutFunctionConcurrencyResponse.builder(), request).build();
+    }
+
+    private static void deleteConcurrency(RequestContext context, DeleteFunctionConcurrencyRequest request) {
+        LambdaResources.update(context, request, function -> function.withConcurrency(null));
+    }
+
+    private static GetFunctionConcurrencyResponse getConcurrency(
+            RequestContext context, GetFunctionConcurrencyRequest request) {
+        return GetFunctionConcurrencyResponse.builder()
+                .reservedConcurrentExecutions(
+                        FUNCTION.get(context, request).model().reservedConcurrency())
+                .build();
+    }
+
+    private static PutFunctionEventInvokeConfigResponse putInvokeConfig(
+            RequestContext context, PutFunctionEventInvokeConfigRequest request) {
+        return ModelCopy.into(
+                        PutFunctionEventInvokeConfigResponse.builder(),
+                        put(context, request, FunctionEventInvokeConfig.builder()))
+                .build();
+    }
+
+    private static UpdateFunctionEventInvokeConfigResponse updateInvokeConfig(
+            RequestContext context, UpdateFunctionEventInvokeConfigRequest request) {
+        return ModelCopy.into(
+                        UpdateFunctionEventInvokeConfigResponse.builder(),
+                        put(context, request, get(context, request).toBuilder()))
+                .build();
+    }
+
+    private static GetFunctionEventInvokeConfigResponse getInvokeConfig(
+            RequestContext context, GetFunctionEventInvokeConfigRequest request) {
+        return ModelCopy.into(GetFunctionEventInvokeConfigResponse.builder(), get(context, request))
+                .build();
+    }
+
+    private static void deleteInvokeConfig(RequestContext context, DeleteFunctionEventInvokeConfigRequest request) {
+        LambdaResources.update(
+                context,
+                request,
+                function -> function.withInvokeConfig(
+                        FunctionName.parse(get(context, request).functionArn()).qualifier(), null));
     }
 
     private static FunctionEventInvokeConfig get(RequestContext context, SdkPojo request) {

@@ -42,48 +42,53 @@ import tools.jackson.databind.JsonNode;
 /** Serves event source mappings, whose sources are queues. */
 public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
     public void declare(ServiceApi service) {
-        ofQueues(service.write(
-                        CreateEventSourceMappingRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        CreateEventSourceMappingResponse.builder(), create(context, request))
-                                .build()))
+        ofQueues(service.write(CreateEventSourceMappingRequest.class, this::createMapping))
                 .createsChild(MAPPING, _ -> "*")
                 .permissions((scope, request) ->
                         List.of(scope.on("*").with("lambda:FunctionArn", functionArn(scope, request))))
                 .restricts("EventSourceArn", "an SQS queue")
                 .rejects("StartingPosition", "StartingPositionTimestamp", "Topics", "Queues", "SelfManagedEventSource");
-        ofQueues(service.write(
-                        UpdateEventSourceMappingRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        UpdateEventSourceMappingResponse.builder(),
-                                        MAPPING.update(
-                                                        context,
-                                                        request,
-                                                        row -> row.withModel(
-                                                                configured(context, row.model().toBuilder(), request)))
-                                                .model())
-                                .build()))
+        ofQueues(service.write(UpdateEventSourceMappingRequest.class, this::updateMapping))
                 .on(MAPPING)
                 .alsoNeeds((scope, request) -> request.functionName() == null
                         ? List.of()
                         : List.of(MAPPING.permission(scope, RequestMembers.text(request, "UUID"))
                                 .with("lambda:FunctionArn", functionArn(scope, request))));
-        service.write(
-                        DeleteEventSourceMappingRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        DeleteEventSourceMappingResponse.builder(),
-                                        MAPPING.delete(context, request).model())
-                                .state("Deleting")
-                                .build())
+        service.write(DeleteEventSourceMappingRequest.class, MappingApi::deleteMapping)
                 .on(MAPPING);
-        service.read(
-                        GetEventSourceMappingRequest.class,
-                        (context, request) -> ModelCopy.into(
-                                        GetEventSourceMappingResponse.builder(),
-                                        MAPPING.get(context, request).model())
-                                .build())
-                .on(MAPPING);
+        service.read(GetEventSourceMappingRequest.class, MappingApi::getMapping).on(MAPPING);
         service.read(ListEventSourceMappingsRequest.class, MappingApi::list);
+    }
+
+    private CreateEventSourceMappingResponse createMapping(
+            RequestContext context, CreateEventSourceMappingRequest request) {
+        return ModelCopy.into(CreateEventSourceMappingResponse.builder(), create(context, request))
+                .build();
+    }
+
+    private UpdateEventSourceMappingResponse updateMapping(
+            RequestContext context, UpdateEventSourceMappingRequest request) {
+        Resource<EventSourceMappingConfiguration> updated = MAPPING.update(
+                context, request, row -> row.withModel(configured(context, row.model().toBuilder(), request)));
+        return ModelCopy.into(UpdateEventSourceMappingResponse.builder(), updated.model())
+                .build();
+    }
+
+    private static DeleteEventSourceMappingResponse deleteMapping(
+            RequestContext context, DeleteEventSourceMappingRequest request) {
+        return ModelCopy.into(
+                        DeleteEventSourceMappingResponse.builder(),
+                        MAPPING.delete(context, request).model())
+                .state("Deleting")
+                .build();
+    }
+
+    private static GetEventSourceMappingResponse getMapping(
+            RequestContext context, GetEventSourceMappingRequest request) {
+        return ModelCopy.into(
+                        GetEventSourceMappingResponse.builder(),
+                        MAPPING.get(context, request).model())
+                .build();
     }
 
     private static <Q extends SdkPojo> Operation<Q> ofQueues(Operation<Q> operation) {
@@ -115,13 +120,17 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
                 request,
                 MAPPING.list(context.scope())
                         .filter(row -> (row.model().functionArn() + ':').startsWith(function)
-                                && (request.eventSourceArn() == null
-                                        || request.eventSourceArn()
-                                                .equals(row.model().eventSourceArn()))));
+                                && (matchesSource(request, row))));
         return ListEventSourceMappingsResponse.builder()
                 .eventSourceMappings(page.map(Resource::model))
                 .nextMarker(page.nextToken())
                 .build();
+    }
+
+    private static boolean matchesSource(
+            ListEventSourceMappingsRequest request, Resource<EventSourceMappingConfiguration> row) {
+        return request.eventSourceArn() == null
+                || request.eventSourceArn().equals(row.model().eventSourceArn());
     }
 
     private EventSourceMappingConfiguration create(RequestContext context, CreateEventSourceMappingRequest request) {
@@ -176,16 +185,13 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
         Identity role = FunctionAccess.role(context.node(), context.region(), function);
         String visibility;
         try {
+            var request = GetQueueAttributesRequest.builder()
+                    .queueUrl(arn)
+                    .attributeNamesWithStrings("VisibilityTimeout")
+                    .build();
             visibility = context.node()
                     .calls()
-                    .callBlocking(
-                            role,
-                            GetQueueAttributesRequest.builder()
-                                    .queueUrl(arn)
-                                    .attributeNamesWithStrings("VisibilityTimeout")
-                                    .build(),
-                            GetQueueAttributesResponse.class,
-                            null)
+                    .callBlocking(role, request, GetQueueAttributesResponse.class, null)
                     .attributesAsStrings()
                     .getOrDefault("VisibilityTimeout", "0");
         } catch (AwsServiceException error) {

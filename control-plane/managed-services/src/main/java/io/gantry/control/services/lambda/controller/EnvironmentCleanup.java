@@ -12,6 +12,7 @@ import io.gantry.control.services.ecs.api.service.ManagedServices;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.lambda.runtime.FunctionTasks;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,10 +49,7 @@ public final class EnvironmentCleanup {
         Set<TaskDefinitionKey> used = tasks.stream().map(Task::taskDefinition).collect(Collectors.toSet());
         return Stream.concat(
                 tasks.stream()
-                        .filter(task -> FUNCTIONS.find(
-                                                state, task.origin().group().substring(FunctionTasks.GROUP.length()))
-                                        == null
-                                || now.toEpochMilli() - task.times().createdAt() > 2 * FunctionTasks.MAX_AGE.toMillis())
+                        .filter(task -> isOrphanedOrTooOld(state, now, task))
                         .map(task ->
                                 FunctionTasks.stop(task, "The function was deleted, or its environment is too old.")),
                 ClusterState.of(state)
@@ -59,12 +57,18 @@ public final class EnvironmentCleanup {
                         .streamFrom(new TaskDefinitionKey(FAMILY, 0))
                         .map(Map.Entry::getValue)
                         .takeWhile(row -> row.key().family().startsWith(FAMILY))
-                        .filter(row -> row.active()
-                                && !used.contains(row.key())
-                                && row.definition()
-                                        .registeredAt()
-                                        .plus(MIN_DEFINITION_AGE)
-                                        .isBefore(now))
+                        .filter(row -> isUnused(now, used, row))
                         .map(row -> ManagedServices.delete(row.key())));
+    }
+
+    private static boolean isOrphanedOrTooOld(State state, Instant now, Task task) {
+        return FUNCTIONS.find(state, task.origin().group().substring(FunctionTasks.GROUP.length())) == null
+                || now.toEpochMilli() - task.times().createdAt() > 2 * FunctionTasks.MAX_AGE.toMillis();
+    }
+
+    private static boolean isUnused(Instant now, Set<TaskDefinitionKey> used, TaskDefinitionRow row) {
+        return row.active()
+                && !used.contains(row.key())
+                && row.definition().registeredAt().plus(MIN_DEFINITION_AGE).isBefore(now);
     }
 }

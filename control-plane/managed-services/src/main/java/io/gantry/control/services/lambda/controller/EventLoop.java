@@ -69,8 +69,7 @@ public final class EventLoop implements RegionLoop.Step {
 
     @Override
     public CompletableFuture<?> run(Scope scope) {
-        NodeContext node = scope.node();
-        long now = node.clock().nowMillis();
+        long now = scope.node().clock().nowMillis();
         EVENTS.list(scope.state(), "")
                 .filter(row -> row.model().dueAtMillis() <= now && !running.containsKey(row.id()))
                 .collect(Collectors.groupingBy(
@@ -83,18 +82,19 @@ public final class EventLoop implements RegionLoop.Step {
                     due.stream()
                             .sorted(Comparator.comparingLong(row -> row.model().dueAtMillis()))
                             .limit(Math.max(own == 0 ? 1 : 0, Math.min(limit - own, MAX_RUNNING - running.size())))
-                            .forEach(row -> {
-                                running.put(row.id(), name);
-                                var _ = CompletableFuture.supplyAsync(
-                                                () -> attempt(scope, row, function),
-                                                node.storage().executor())
-                                        .thenCompose(scope.commands()::submit)
-                                        .thenCompose(committed -> node.replica().await(committed.index()))
-                                        .whenComplete(
-                                                (_, _) -> node.loops().leader().run(() -> running.remove(row.id())));
-                            });
+                            .forEach(row -> start(scope, name, function, row));
                 });
         return CompletableFuture.completedFuture(scope);
+    }
+
+    private void start(Scope scope, String name, @Nullable Resource<FunctionRow> function, Resource<StoredEvent> row) {
+        NodeContext node = scope.node();
+        running.put(row.id(), name);
+        var _ = CompletableFuture.supplyAsync(
+                        () -> attempt(scope, row, function), node.storage().executor())
+                .thenCompose(scope.commands()::submit)
+                .thenCompose(committed -> node.replica().await(committed.index()))
+                .whenComplete((_, _) -> node.loops().leader().run(() -> running.remove(row.id())));
     }
 
     private static Command attempt(Scope scope, Resource<StoredEvent> row, @Nullable Resource<FunctionRow> function) {
@@ -119,15 +119,7 @@ public final class EventLoop implements RegionLoop.Step {
                             .functionError(kept.error())
                             .payload(read(scope, kept.payload()))
                             .build()
-                    : expired
-                            ? null
-                            : scope.node()
-                                    .calls()
-                                    .callBlocking(
-                                            FunctionAccess.service(scope.region()),
-                                            Destinations.invocation(event.invokedArn(), payload),
-                                            InvokeResponse.class,
-                                            id);
+                    : expired ? null : invoke(scope, event, id, payload);
             if (result != null && result.functionError() != null && event.failures() < config.maximumRetryAttempts()) {
                 return retry(scope, row, event.failures() + 1, RETRY_MILLIS << event.failures(), null);
             }
@@ -146,6 +138,16 @@ public final class EventLoop implements RegionLoop.Step {
             log.atDebug().setCause(failure).addKeyValue("function", name).log("an event waits");
         }
         return postpone(scope, row, age, kept);
+    }
+
+    private static InvokeResponse invoke(Scope scope, StoredEvent event, String id, String payload) {
+        return scope.node()
+                .calls()
+                .callBlocking(
+                        FunctionAccess.service(scope.region()),
+                        Destinations.invocation(event.invokedArn(), payload),
+                        InvokeResponse.class,
+                        id);
     }
 
     private static SdkBytes read(Scope scope, Content content) throws IOException {

@@ -106,17 +106,17 @@ record EventOutcome(
             case "sqs" -> Destinations.message(arn, body, attributes).build();
             case "sns" -> PublishRequest.builder().topicArn(arn).message(body).build();
             case "lambda" -> Destinations.event(arn, body);
-            default ->
-                PutEventsRequest.builder()
-                        .entries(PutEventsRequestEntry.builder()
-                                .eventBusName(arn)
-                                .source("lambda")
-                                .detailType(
-                                        "Lambda Function Invocation Result - " + (succeeded() ? "Success" : "Failure"))
-                                .resources(arn, event.invokedArn())
-                                .detail(body)
-                                .build())
-                        .build();
+            default -> PutEventsRequest.builder().entries(busEntry(arn, body)).build();
         };
+    }
+
+    private PutEventsRequestEntry busEntry(String arn, String body) {
+        return PutEventsRequestEntry.builder()
+                .eventBusName(arn)
+                .source("lambda")
+                .detailType("Lambda Function Invocation Result - " + (succeeded() ? "Success" : "Failure"))
+                .resources(arn, event.invokedArn())
+                .detail(body)
+                .build();
     }
 }

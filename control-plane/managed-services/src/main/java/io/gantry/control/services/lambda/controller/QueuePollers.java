@@ -262,16 +262,15 @@ public final class QueuePollers implements RegionLoop.Step {
                             .receiptHandle(records.get(i).path("receiptHandle").asString())
                             .build())
                     .gather(Gatherers.windowFixed(MAX_RECEIVED))
-                    .forEach(entries -> scope.node()
-                            .calls()
-                            .callBlocking(
-                                    role,
-                                    DeleteMessageBatchRequest.builder()
-                                            .queueUrl(mapping.eventSourceArn())
-                                            .entries(entries)
-                                            .build(),
-                                    SdkPojo.class,
-                                    null));
+                    .forEach(this::deleteBatch);
+        }
+
+        private void deleteBatch(List<DeleteMessageBatchRequestEntry> entries) {
+            var request = DeleteMessageBatchRequest.builder()
+                    .queueUrl(mapping.eventSourceArn())
+                    .entries(entries)
+                    .build();
+            scope.node().calls().callBlocking(role, request, SdkPojo.class, null);
         }
     }
 }

@@ -90,18 +90,20 @@ public final class LambdaState {
 
     /** What the object store holds, each with the ARN of its function. */
     public static Stream<Map.Entry<String, Content>> contents(View view) {
+        Stream<FunctionRevision> revisions = Stream.concat(
+                FUNCTIONS.list(view, "").map(row -> row.model().latest()),
+                VERSIONS.list(view, "").map(Resource::model));
         return Stream.concat(
-                Stream.concat(
-                                FUNCTIONS.list(view, "").map(row -> row.model().latest()),
-                                VERSIONS.list(view, "").map(Resource::model))
-                        .flatMap(each -> Stream.ofNullable(each.code().zip())
-                                .map(zip -> Map.entry(each.config().functionArn(), zip))),
-                EVENTS.list(view, "")
-                        .map(Resource::model)
-                        .flatMap(event -> Stream.concat(
-                                        Stream.of(event.payload()),
-                                        Stream.ofNullable(event.result()).map(Result::payload))
-                                .map(content -> Map.entry(event.invokedArn(), content))));
+                revisions.flatMap(each -> Stream.ofNullable(each.code().zip())
+                        .map(zip -> Map.entry(each.config().functionArn(), zip))),
+                EVENTS.list(view, "").map(Resource::model).flatMap(LambdaState::payloads));
+    }
+
+    private static Stream<Map.Entry<String, Content>> payloads(StoredEvent event) {
+        return Stream.concat(
+                        Stream.of(event.payload()),
+                        Stream.ofNullable(event.result()).map(Result::payload))
+                .map(content -> Map.entry(event.invokedArn(), content));
     }
 
     public static Stream<StoredItem> items(View view) {

@@ -135,19 +135,23 @@ public final class Environments {
             }
             boolean reserved = limited && function.reservedConcurrency() != null;
             if (reserved || now > end || !tasks.isBound() || !context.log().pause(RETRY_MILLIS)) {
-                throw TooManyRequestsException.builder()
-                        .type("User")
-                        .reason(
-                                reserved
-                                        ? "ReservedFunctionConcurrentInvocationLimitExceeded"
-                                        : "ConcurrentInvocationLimitExceeded")
-                        .message(
-                                limited
-                                        ? "Rate Exceeded."
-                                        : "No worker has room for the function. Functions need a worker of the Fargate pool that runs as root, with Docker or Podman.")
-                        .build();
+                throw throttled(limited, reserved);
             }
         }
+    }
+
+    private static TooManyRequestsException throttled(boolean limited, boolean reserved) {
+        return TooManyRequestsException.builder()
+                .type("User")
+                .reason(
+                        reserved
+                                ? "ReservedFunctionConcurrentInvocationLimitExceeded"
+                                : "ConcurrentInvocationLimitExceeded")
+                .message(
+                        limited
+                                ? "Rate Exceeded."
+                                : "No worker has room for the function. Functions need a worker of the Fargate pool that runs as root, with Docker or Podman.")
+                .build();
     }
 
     /** The environments of other functions on the workers that would have room without them. */

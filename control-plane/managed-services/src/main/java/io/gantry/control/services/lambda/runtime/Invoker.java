@@ -52,13 +52,7 @@ public record Invoker(TaskCommands tasks, Environments environments) {
                 context.region(),
                 "AWS/Lambda",
                 context.node().clock().nowMillis(),
-                List.of(
-                        List.of("FunctionName", name),
-                        List.of(
-                                "FunctionName",
-                                name,
-                                "Resource",
-                                FunctionName.parse(invocation.functionArn()).toString())));
+                dimensions(invocation, name));
         try {
             while (true) {
                 Environments.Claim claim = environments.acquire(context, function, revision);
@@ -96,6 +90,16 @@ public record Invoker(TaskCommands tasks, Environments environments) {
         }
     }
 
+    private static List<List<String>> dimensions(Invocation invocation, String name) {
+        return List.of(
+                List.of("FunctionName", name),
+                List.of(
+                        "FunctionName",
+                        name,
+                        "Resource",
+                        FunctionName.parse(invocation.functionArn()).toString()));
+    }
+
     private TaskChannel.Answer call(
             RequestContext context, Environments.Claim claim, Invocation invocation, byte[] payload)
             throws IOException {
@@ -131,29 +135,27 @@ public record Invoker(TaskCommands tasks, Environments environments) {
                 .formatted(
                         invocation.requestId(),
                         Objects.requireNonNullElse(cause, "Runtime exited without providing a reason"));
-        var _ = context.node()
-                .calls()
-                .call(
-                        FunctionAccess.service(context.region()),
-                        PutLogEventsRequest.builder()
-                                .logGroupName(revision.config().loggingConfig().logGroup())
-                                .logStreamName(FunctionTasks.logStream(task))
-                                .logEvents(InputLogEvent.builder()
-                                        .timestamp(context.node().clock().nowMillis())
-                                        .message(message)
-                                        .build())
-                                .build(),
-                        SdkPojo.class,
-                        null);
+        writeLog(context, revision, task, message);
+        String errorType = timedOut
+                ? "Sandbox.Timedout"
+                : message.contains("OutOfMemory") ? "Runtime.OutOfMemory" : "Runtime.ExitError";
         return JsonMapper.shared()
                 .writeValueAsBytes(JsonMapper.shared()
                         .createObjectNode()
-                        .put(
-                                "errorType",
-                                timedOut
-                                        ? "Sandbox.Timedout"
-                                        : message.contains("OutOfMemory") ? "Runtime.OutOfMemory" : "Runtime.ExitError")
+                        .put("errorType", errorType)
                         .put("errorMessage", message));
+    }
+
+    private static void writeLog(RequestContext context, FunctionRevision revision, Task task, String message) {
+        var request = PutLogEventsRequest.builder()
+                .logGroupName(revision.config().loggingConfig().logGroup())
+                .logStreamName(FunctionTasks.logStream(task))
+                .logEvents(InputLogEvent.builder()
+                        .timestamp(context.node().clock().nowMillis())
+                        .message(message)
+                        .build())
+                .build();
+        var _ = context.node().calls().call(FunctionAccess.service(context.region()), request, SdkPojo.class, null);
     }
 
     /** Null while it has not stopped. */

@@ -77,15 +77,14 @@ record DatabaseApi(
             // Fails if the deletion of the cluster has begun meanwhile.
             commands.add(new ResourceCommands.PutResource(cluster));
             var shared = cluster.model().settings();
+            CreateDbInstanceRequest memberDefaults = defaults.toBuilder()
+                    .engine(shared.engine())
+                    .dbClusterIdentifier(RowIds.name(cluster))
+                    .build();
             return created(
                     context,
                     request,
-                    DatabaseSettings.merge(
-                                    defaults.toBuilder()
-                                            .engine(shared.engine())
-                                            .dbClusterIdentifier(RowIds.name(cluster))
-                                            .build(),
-                                    request)
+                    DatabaseSettings.merge(memberDefaults, request)
                             .engineVersion(shared.engineVersion())
                             .build(),
                     null,
@@ -271,19 +270,14 @@ record DatabaseApi(
                 return row.model().intent().restarted("rebooting");
             }
             COMBINATION.unless(row.model().settings().multiAZ(), "ForceFailover needs a MultiAZ instance.");
-            kind.invalidState()
-                    .unless(
-                            DatabaseServers.of(context.state(), row)
-                                                    .server()
-                                                    .roles()
-                                                    .replication()
-                                            == Roles.Replication.IN_SYNC
-                                    || DatabaseServers.of(context.state(), row)
-                                            .primary()
-                                            .isLost(0),
-                            "The standby is not in sync.");
+            kind.invalidState().unless(canFailOver(context, row), "The standby is not in sync.");
             return row.model().intent().failedOver();
         });
+    }
+
+    private static boolean canFailOver(RequestContext context, Resource<Database> row) {
+        return DatabaseServers.of(context.state(), row).server().roles().replication() == Roles.Replication.IN_SYNC
+                || DatabaseServers.of(context.state(), row).primary().isLost(0);
     }
 
     /** A deletion that waits for its final snapshot can be repeated without one. */

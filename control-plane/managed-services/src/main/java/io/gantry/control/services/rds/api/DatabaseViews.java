@@ -129,14 +129,15 @@ final class DatabaseViews {
                 .iamDatabaseAuthenticationEnabled(false)
                 .httpEndpointEnabled(false)
                 .masterUserSecret(secret(scope, row.model()))
-                .dbClusterMembers(
-                        writer == null
-                                ? List.of()
-                                : List.of(DBClusterMember.builder()
-                                        .dbInstanceIdentifier(RowIds.name(writer))
-                                        .isClusterWriter(true)
-                                        .promotionTier(writer.model().settings().promotionTier())
-                                        .build()))
+                .dbClusterMembers(writer == null ? List.of() : List.of(writerMember(writer)))
+                .build();
+    }
+
+    private static DBClusterMember writerMember(Resource<Database> writer) {
+        return DBClusterMember.builder()
+                .dbInstanceIdentifier(RowIds.name(writer))
+                .isClusterWriter(true)
+                .promotionTier(writer.model().settings().promotionTier())
                 .build();
     }
 

@@ -29,20 +29,7 @@ record LogApi(TaskCommands commands) {
 
     void declare(ServiceApi service) {
         var instance = RdsResources.INSTANCES.resource();
-        service.read(
-                        DescribeDbLogFilesRequest.class,
-                        (context, request) -> RowKind.page(
-                                request,
-                                "DescribeDBLogFiles",
-                                RowKind.PAGING
-                                        .page(
-                                                request,
-                                                Stream.of(fileName(instance.get(context, request)))
-                                                        .filter(name -> name.contains(
-                                                                Objects.toString(request.filenameContains(), ""))),
-                                                name -> name)
-                                        .map(name -> Map.of("LogFileName", name)),
-                                null))
+        service.read(DescribeDbLogFilesRequest.class, LogApi::describeFiles)
                 .on(instance)
                 .withoutEffect("FileLastWritten", "FileSize", "Filters");
         ServerRequests.only(
@@ -50,6 +37,17 @@ record LogApi(TaskCommands commands) {
                         .on(instance),
                 "Marker",
                 "0");
+    }
+
+    private static SdkPojo describeFiles(RequestContext context, DescribeDbLogFilesRequest request) {
+        Stream<String> names = Stream.of(
+                        fileName(RdsResources.INSTANCES.resource().get(context, request)))
+                .filter(name -> name.contains(Objects.toString(request.filenameContains(), "")));
+        return RowKind.page(
+                request,
+                "DescribeDBLogFiles",
+                RowKind.PAGING.page(request, names, name -> name).map(name -> Map.of("LogFileName", name)),
+                null);
     }
 
     private static String fileName(Resource<Database> row) {

@@ -25,24 +25,25 @@ final class OptionGroupApi {
     static void declare(ServiceApi service) {
         var group = OPTION_GROUPS.resource();
         service.write(CreateOptionGroupRequest.class, OptionGroupApi::create).creates(group);
-        service.read(
-                        DescribeOptionGroupsRequest.class,
-                        (context, request) -> OPTION_GROUPS.describe(
-                                context,
-                                request,
-                                row -> request.engineName() == null
-                                        || row.model()
-                                                .family()
-                                                .startsWith(request.engineName()
-                                                        + ' '
-                                                        + Objects.toString(request.majorEngineVersion(), "")),
-                                row -> view(context.scope(), row)))
+        service.read(DescribeOptionGroupsRequest.class, OptionGroupApi::describe)
                 .on(group)
                 .withoutEffect("Filters");
         service.writeVoid(
                         DeleteOptionGroupRequest.class,
                         (context, request) -> OPTION_GROUPS.withOwnErrors(() -> group.delete(context, request)))
                 .on(group);
+    }
+
+    private static SdkPojo describe(RequestContext context, DescribeOptionGroupsRequest request) {
+        return OPTION_GROUPS.describe(
+                context, request, row -> matchesEngine(request, row), row -> view(context.scope(), row));
+    }
+
+    private static boolean matchesEngine(DescribeOptionGroupsRequest request, Resource<ParameterGroup> row) {
+        return request.engineName() == null
+                || row.model()
+                        .family()
+                        .startsWith(request.engineName() + ' ' + Objects.toString(request.majorEngineVersion(), ""));
     }
 
     private static SdkPojo create(RequestContext context, CreateOptionGroupRequest request) {

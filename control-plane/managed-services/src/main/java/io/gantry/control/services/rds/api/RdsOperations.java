@@ -239,21 +239,29 @@ public final class RdsOperations {
                         .filter(engine ->
                                 request.engine() == null || engine.id().equals(request.engine()))
                         .flatMap(engine -> engine.program().versions().stream()
-                                .filter(major -> asked.isEmpty()
-                                        ? (!Boolean.TRUE.equals(request.defaultOnly())
-                                                || major.equals(engine.defaultVersion()))
-                                        : major.equals(engine.program().majorOf(asked)))
-                                .map(major -> DBEngineVersion.builder()
-                                        .engine(engine.id())
-                                        .engineVersion(asked.isEmpty() ? major : asked)
-                                        .majorEngineVersion(major)
-                                        .dbParameterGroupFamily(engine.id() + major)
-                                        .status(ServerView.AVAILABLE)
-                                        .exportableLogTypes(engine.logName())
-                                        .build()))
+                                .filter(major -> isRequested(request, asked, engine, major))
+                                .map(major -> engineVersion(asked, engine, major)))
                         .filter(each -> request.dbParameterGroupFamily() == null
                                 || request.dbParameterGroupFamily().equals(each.dbParameterGroupFamily())),
                 DBEngineVersion::dbParameterGroupFamily);
         return RowKind.page(request, "DBEngineVersions", page.rows(), page.nextToken());
+    }
+
+    private static boolean isRequested(
+            DescribeDbEngineVersionsRequest request, String asked, RdsEngine engine, String major) {
+        return asked.isEmpty()
+                ? (!Boolean.TRUE.equals(request.defaultOnly()) || major.equals(engine.defaultVersion()))
+                : major.equals(engine.program().majorOf(asked));
+    }
+
+    private static DBEngineVersion engineVersion(String asked, RdsEngine engine, String major) {
+        return DBEngineVersion.builder()
+                .engine(engine.id())
+                .engineVersion(asked.isEmpty() ? major : asked)
+                .majorEngineVersion(major)
+                .dbParameterGroupFamily(engine.id() + major)
+                .status(ServerView.AVAILABLE)
+                .exportableLogTypes(engine.logName())
+                .build();
     }
 }

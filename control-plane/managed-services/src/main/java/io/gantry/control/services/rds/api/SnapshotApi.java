@@ -83,15 +83,18 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
         return kind.describe(
                 context,
                 request,
-                RdsResources.filter(request, filters)
-                        .and(row -> matches(sources.nameIn(request), row.model().sourceName())
-                                && matches(
-                                        RequestMembers.text(request, "SnapshotType"),
-                                        row.model().type())
-                                && matches(
-                                        RequestMembers.text(request, "DbiResourceId", "DbClusterResourceId"),
-                                        row.model().source().resourceId())),
+                RdsResources.filter(request, filters).and(row -> isRequested(request, row)),
                 row -> DatabaseViews.snapshot(context.scope(), kind, row));
+    }
+
+    private boolean isRequested(SdkPojo request, Resource<DbSnapshot> row) {
+        return matches(sources.nameIn(request), row.model().sourceName())
+                && matches(
+                        RequestMembers.text(request, "SnapshotType"),
+                        row.model().type())
+                && matches(
+                        RequestMembers.text(request, "DbiResourceId", "DbClusterResourceId"),
+                        row.model().source().resourceId());
     }
 
     private static boolean matches(String wanted, String value) {

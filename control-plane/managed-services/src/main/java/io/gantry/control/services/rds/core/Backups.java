@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
 
 /** Starts and deletes DB snapshots, and plans the daily ones. */
 public final class Backups {
@@ -73,14 +74,7 @@ public final class Backups {
                 .mapToLong(Resource::createdAtMillis)
                 .max()
                 .orElse(0);
-        long windowStart = nowMillis
-                - Math.floorMod(
-                        nowMillis
-                                - LocalTime.parse(settings.preferredBackupWindow()
-                                                        .substring(0, 5))
-                                                .toSecondOfDay()
-                                        * 1_000L,
-                        DAY_MILLIS);
+        long windowStart = nowMillis - Math.floorMod(nowMillis - windowOffsetMillis(settings), DAY_MILLIS);
         var commands = new ArrayList<Command>();
         boolean due = enabled
                 && server.row() != null
@@ -106,5 +100,9 @@ public final class Backups {
             commands.add(Command.Atomic.of(List.of(start(server, row), new ResourceCommands.PutResource(row))));
         }
         return commands;
+    }
+
+    private static long windowOffsetMillis(CreateDbInstanceRequest settings) {
+        return LocalTime.parse(settings.preferredBackupWindow().substring(0, 5)).toSecondOfDay() * 1_000L;
     }
 }

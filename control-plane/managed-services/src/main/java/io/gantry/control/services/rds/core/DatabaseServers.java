@@ -48,6 +48,25 @@ public final class DatabaseServers {
         String forceTls = parameters.remove("rds.force_ssl");
         String log = database.engine().logName();
         var subnets = EngineState.subnetGroup(state, RdsState.subnetGroupId(database));
+        var storage =
+                new ServerSpec.Storage(settings.allocatedStorage(), settings.storageEncrypted(), data.restoredFrom());
+        var network = new ServerSpec.Network(
+                subnets.vpcId(),
+                subnets.subnets(),
+                settings.vpcSecurityGroupIds(),
+                settings.port(),
+                writer != null && writer.model().settings().publiclyAccessible(),
+                names);
+        var access = new ServerSpec.Access(
+                settings.masterUsername(),
+                Objects.toString(settings.dbName(), ""),
+                data.passwords(),
+                forceTls == null
+                        ? database.engine().forcesTls(database.majorVersion())
+                        : !forceTls.matches("(?i)0|false|off"));
+        String logGroup = settings.enableCloudwatchLogsExports().contains(log)
+                ? "/aws/rds/%s/%s/%s".formatted(isCluster ? "cluster" : "instance", name, log)
+                : null;
         return new ServerView(
                 state,
                 new ServerSpec(
@@ -56,27 +75,12 @@ public final class DatabaseServers {
                         new Engine.Version(database.engine().program(), database.majorVersion()),
                         isCluster ? intent(row, writer) : database.intent(),
                         size(database, writer),
-                        new ServerSpec.Storage(
-                                settings.allocatedStorage(), settings.storageEncrypted(), data.restoredFrom()),
-                        new ServerSpec.Network(
-                                subnets.vpcId(),
-                                subnets.subnets(),
-                                settings.vpcSecurityGroupIds(),
-                                settings.port(),
-                                writer != null && writer.model().settings().publiclyAccessible(),
-                                names),
-                        new ServerSpec.Access(
-                                settings.masterUsername(),
-                                Objects.toString(settings.dbName(), ""),
-                                data.passwords(),
-                                forceTls == null
-                                        ? database.engine().forcesTls(database.majorVersion())
-                                        : !forceTls.matches("(?i)0|false|off")),
+                        storage,
+                        network,
+                        access,
                         parameters,
                         settings.multiAZ() ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
-                        settings.enableCloudwatchLogsExports().contains(log)
-                                ? "/aws/rds/%s/%s/%s".formatted(isCluster ? "cluster" : "instance", name, log)
-                                : null,
+                        logGroup,
                         dimensions));
     }
 

@@ -165,12 +165,7 @@ public record ScheduleApi(TargetValidator validator) {
                         Objects.requireNonNullElse(given.actionAfterCompletion(), ActionAfterCompletion.NONE))
                 .scheduleExpressionTimezone(Objects.requireNonNullElse(given.scheduleExpressionTimezone(), "UTC"))
                 .target(given.target().toBuilder()
-                        .retryPolicy(RetryPolicy.builder()
-                                .maximumRetryAttempts(Objects.requireNonNullElse(
-                                        retry.maximumRetryAttempts(), Invocation.MAX_RETRIES))
-                                .maximumEventAgeInSeconds(Objects.requireNonNullElse(
-                                        retry.maximumEventAgeInSeconds(), Invocation.MAX_AGE_SECONDS))
-                                .build())
+                        .retryPolicy(withDefaults(retry))
                         .build())
                 .creationDate(old == null ? context.node().clock().now() : old.creationDate())
                 .lastModificationDate(context.node().clock().now())
@@ -178,6 +173,14 @@ public record ScheduleApi(TargetValidator validator) {
         validateTiming(spec);
         validateTarget(context, spec, old);
         return spec;
+    }
+
+    private static RetryPolicy withDefaults(RetryPolicy retry) {
+        return RetryPolicy.builder()
+                .maximumRetryAttempts(Objects.requireNonNullElse(retry.maximumRetryAttempts(), Invocation.MAX_RETRIES))
+                .maximumEventAgeInSeconds(
+                        Objects.requireNonNullElse(retry.maximumEventAgeInSeconds(), Invocation.MAX_AGE_SECONDS))
+                .build();
     }
 
     private static void validateTiming(GetScheduleResponse spec) {

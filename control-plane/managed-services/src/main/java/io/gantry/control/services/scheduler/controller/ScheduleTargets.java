@@ -71,15 +71,14 @@ public final class ScheduleTargets {
         EventBridgeParameters event = spec.target().eventBridgeParameters();
         if (event != null) {
             target.arn(PUT_EVENTS);
-            input = SdkJson.of(PutEventsRequest.builder()
-                            .entries(PutEventsRequestEntry.builder()
-                                    .eventBusName(spec.target().arn())
-                                    .source(event.source())
-                                    .detailType(event.detailType())
-                                    .resources(spec.arn())
-                                    .detail(spec.target().input() == null ? "{}" : input)
-                                    .build())
-                            .build())
+            var entry = PutEventsRequestEntry.builder()
+                    .eventBusName(spec.target().arn())
+                    .source(event.source())
+                    .detailType(event.detailType())
+                    .resources(spec.arn())
+                    .detail(spec.target().input() == null ? "{}" : input)
+                    .build();
+            input = SdkJson.of(PutEventsRequest.builder().entries(entry).build())
                     .toString();
         }
         return new Invocation(

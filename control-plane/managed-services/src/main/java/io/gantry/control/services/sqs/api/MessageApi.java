@@ -149,14 +149,14 @@ public record MessageApi(QueueEngine engine) {
     private ChangeMessageVisibilityBatchResponse changeVisibility(
             RequestContext context, SdkPojo request, List<ChangeMessageVisibilityBatchRequestEntry> entries) {
         return open(context, request)
-                .changeVisibility(entries.stream()
-                        .map(each -> each.copy(it -> it.visibilityTimeout(MessageRules.range(
-                                "VisibilityTimeout",
-                                each.visibilityTimeout(),
-                                0,
-                                0,
-                                MessageRules.MAX_VISIBILITY_SECONDS))))
-                        .toList());
+                .changeVisibility(
+                        entries.stream().map(MessageApi::withValidTimeout).toList());
+    }
+
+    private static ChangeMessageVisibilityBatchRequestEntry withValidTimeout(
+            ChangeMessageVisibilityBatchRequestEntry entry) {
+        return entry.copy(it -> it.visibilityTimeout(MessageRules.range(
+                "VisibilityTimeout", entry.visibilityTimeout(), 0, 0, MessageRules.MAX_VISIBILITY_SECONDS)));
     }
 
     private SdkPojo receive(RequestContext context, ReceiveMessageRequest request) {

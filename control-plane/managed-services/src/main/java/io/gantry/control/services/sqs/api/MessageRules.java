@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /** Validates messages and batches. The engine validates the rest, such as the types of attributes. */
@@ -63,20 +64,15 @@ final class MessageRules {
         message.messageAttributes()
                 .forEach(
                         (name, value) -> INVALID.unless(
-                                name.matches("[\\w.-]{1,256}")
-                                        && value.dataType()
-                                                .matches(
-                                                        value.binaryValue() != null
-                                                                ? "Binary(\\..+)?"
-                                                                : "(String|Number)(\\..+)?")
-                                        && Messages.bytes(value).length > 0,
+                                isValidAttribute(name, value),
                                 "A message attribute needs a name of letters, digits and ._-, and a non-empty value of its type: String, Number or Binary."));
-        message.messageSystemAttributesAsStrings()
-                .forEach((name, value) -> INVALID.unless(
-                        name.equals(Messages.TRACE)
-                                && value.stringValue() != null
-                                && value.stringValue().length() <= 1_024,
-                        "The only system attribute is AWSTraceHeader, a string of at most 1024 characters."));
+        message.messageSystemAttributesAsStrings().forEach((name, value) -> {
+            boolean isTraceHeader = name.equals(Messages.TRACE)
+                    && value.stringValue() != null
+                    && value.stringValue().length() <= 1_024;
+            INVALID.unless(
+                    isTraceHeader, "The only system attribute is AWSTraceHeader, a string of at most 1024 characters.");
+        });
         INVALID.unless(
                 Stream.of(message.messageGroupId(), message.messageDeduplicationId())
                         .filter(Objects::nonNull)
@@ -93,6 +89,12 @@ final class MessageRules {
                     message.messageDeduplicationId() == null,
                     "The parameter MessageDeduplicationId is not valid for this queue type.");
         }
+    }
+
+    private static boolean isValidAttribute(String name, MessageAttributeValue value) {
+        return name.matches("[\\w.-]{1,256}")
+                && value.dataType().matches(value.binaryValue() != null ? "Binary(\\..+)?" : "(String|Number)(\\..+)?")
+                && Messages.bytes(value).length > 0;
     }
 
     private static boolean isAllowed(int c) {

@@ -70,41 +70,37 @@ public record QueueApi(QueueEngine engine) {
         service.writeVoid(DeleteQueueRequest.class, QueueApi::delete).on(QUEUE);
         service.writeVoid(PurgeQueueRequest.class, QueueApi::purge).on(QUEUE);
         service.read(GetQueueAttributesRequest.class, this::attributes).on(QUEUE);
-        service.read(
-                        GetQueueUrlRequest.class,
-                        (context, request) -> GetQueueUrlResponse.builder()
-                                .queueUrl(url(
-                                        context,
-                                        QUEUE.get(
-                                                context.scope(),
-                                                '/'
-                                                        + Objects.requireNonNullElse(
-                                                                request.queueOwnerAWSAccountId(),
-                                                                context.region().account())
-                                                        + '/'
-                                                        + request.queueName())))
-                                .build())
-                .on(QUEUE);
+        service.read(GetQueueUrlRequest.class, QueueApi::getUrl).on(QUEUE);
         service.read(
                 ListQueuesRequest.class,
                 (context, request) -> urls(
                         context,
                         request,
                         QUEUES.list(context.state(), Objects.requireNonNullElse(request.queueNamePrefix(), ""))));
-        service.read(ListDeadLetterSourceQueuesRequest.class, (context, request) -> {
-                    String suffix = ':' + QUEUE.get(context, request).id();
-                    var page = urls(
-                            context,
-                            request,
-                            QUEUES.list(context.state(), "")
-                                    .filter(row -> row.model().deadLetterArn().endsWith(suffix)));
-                    return ListDeadLetterSourceQueuesResponse.builder()
-                            .queueUrls(List.copyOf(page.queueUrls()))
-                            .nextToken(page.nextToken())
-                            .build();
-                })
+        service.read(ListDeadLetterSourceQueuesRequest.class, QueueApi::listDeadLetterSources)
                 .on(QUEUE);
         service.tagOperations(TagQueueRequest.class, UntagQueueRequest.class, ListQueueTagsRequest.class, QUEUE);
+    }
+
+    private static GetQueueUrlResponse getUrl(RequestContext context, GetQueueUrlRequest request) {
+        String account = Objects.requireNonNullElse(
+                request.queueOwnerAWSAccountId(), context.region().account());
+        Resource<QueueRow> queue = QUEUE.get(context.scope(), '/' + account + '/' + request.queueName());
+        return GetQueueUrlResponse.builder().queueUrl(url(context, queue)).build();
+    }
+
+    private static ListDeadLetterSourceQueuesResponse listDeadLetterSources(
+            RequestContext context, ListDeadLetterSourceQueuesRequest request) {
+        String suffix = ':' + QUEUE.get(context, request).id();
+        var page = urls(
+                context,
+                request,
+                QUEUES.list(context.state(), "")
+                        .filter(row -> row.model().deadLetterArn().endsWith(suffix)));
+        return ListDeadLetterSourceQueuesResponse.builder()
+                .queueUrls(List.copyOf(page.queueUrls()))
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static @Nullable Resource<QueueRow> find(Scope scope, String address) {
@@ -142,12 +138,7 @@ public record QueueApi(QueueEngine engine) {
         var row = context.resources(QUEUES).put(() -> {
             Resource<QueueRow> old = QUEUES.find(context.state(), name);
             if (old != null) {
-                Map<String, String> held = old.model().attributes();
-                new ErrorType("QueueNameExists")
-                        .unless(
-                                QueueAttributes.merge(held, given, old.model().isFifo())
-                                        .equals(held),
-                                "A queue already exists with the same name and a different value for an attribute.");
+                requireSameAttributes(given, old);
                 return old;
             }
             INVALID.unless(
@@ -156,16 +147,25 @@ public record QueueApi(QueueEngine engine) {
             return validated(
                     context,
                     given,
-                    Resource.of(
-                                    name,
-                                    new QueueRow(
-                                            engineName(context, fifo),
-                                            QueueAttributes.merge(Map.of(), given, fifo),
-                                            context.node().clock().nowMillis(),
-                                            false))
-                            .withTags(RequestMembers.tags(request)));
+                    Resource.of(name, newQueue(context, given, fifo)).withTags(RequestMembers.tags(request)));
         });
         return CreateQueueResponse.builder().queueUrl(url(context, row)).build();
+    }
+
+    private static void requireSameAttributes(Map<String, String> given, Resource<QueueRow> old) {
+        Map<String, String> held = old.model().attributes();
+        new ErrorType("QueueNameExists")
+                .unless(
+                        QueueAttributes.merge(held, given, old.model().isFifo()).equals(held),
+                        "A queue already exists with the same name and a different value for an attribute.");
+    }
+
+    private static QueueRow newQueue(RequestContext context, Map<String, String> given, boolean fifo) {
+        return new QueueRow(
+                engineName(context, fifo),
+                QueueAttributes.merge(Map.of(), given, fifo),
+                context.node().clock().nowMillis(),
+                false);
     }
 
     private static void set(RequestContext context, SetQueueAttributesRequest request) {

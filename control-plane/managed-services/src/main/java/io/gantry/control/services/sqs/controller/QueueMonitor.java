@@ -30,6 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.Metric;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
@@ -147,16 +148,7 @@ public final class QueueMonitor implements RegionLoop.Step {
                         Double.parseDouble(value)));
         long depth = counts.values().stream().mapToLong(Long::parseLong).sum();
         QueueRow row = queue.row().model();
-        Estimate last = estimates.getOrDefault(
-                row.engineName(),
-                new Estimate(
-                        new Backlog(
-                                Math.max(
-                                        queue.row().createdAtMillis(),
-                                        now - row.retentionMillis() - 60 * MINUTE_MILLIS),
-                                0),
-                        0,
-                        0));
+        Estimate last = estimates.getOrDefault(row.engineName(), initialEstimate(queue, now, row));
         long oldest = last.backlog().oldestMillis();
         // Reading the metrics takes longer for an older backlog, so that is done less often.
         if (depth == 0
@@ -178,15 +170,17 @@ public final class QueueMonitor implements RegionLoop.Step {
                     .forEach(first -> estimates.put(
                             row.engineName(), new Estimate(new Backlog(Messages.sentAt(first), bytes), depth, now)));
         }
-        queue.metrics()
-                .record(
-                        "ApproximateAgeOfOldestMessage",
-                        StandardUnit.SECONDS,
-                        Statistics.of(
-                                depth == 0
-                                        ? 0
-                                        : Math.floor((now - last.backlog().oldestMillis()) / 1e3)));
+        double ageSeconds = depth == 0 ? 0 : Math.floor((now - last.backlog().oldestMillis()) / 1e3);
+        queue.metrics().record("ApproximateAgeOfOldestMessage", StandardUnit.SECONDS, Statistics.of(ageSeconds));
         return last.backlog();
+    }
+
+    private static Estimate initialEstimate(EngineQueue queue, long now, QueueRow row) {
+        return new Estimate(
+                new Backlog(
+                        Math.max(queue.row().createdAtMillis(), now - row.retentionMillis() - 60 * MINUTE_MILLIS), 0),
+                0,
+                0);
     }
 
     /** The engine answers before it has loaded its queues. */
@@ -207,17 +201,7 @@ public final class QueueMonitor implements RegionLoop.Step {
     private static List<Backlog.Sent> sent(Scope scope, String queue, long fromMillis, long now) {
         int period = now - fromMillis < 30 * MINUTE_MILLIS ? 5 : now - fromMillis < 1_440 * MINUTE_MILLIS ? 60 : 3_600;
         var queries = Stream.of("SampleCount", "Sum")
-                .map(statistic -> MetricDataQuery.builder()
-                        .id("m" + statistic)
-                        .metricStat(stat -> stat.stat(statistic)
-                                .period(period)
-                                .metric(metric -> metric.namespace("AWS/SQS")
-                                        .metricName("SentMessageSize")
-                                        .dimensions(Dimension.builder()
-                                                .name("QueueName")
-                                                .value(queue)
-                                                .build())))
-                        .build())
+                .map(statistic -> sentSizeQuery(queue, period, statistic))
                 .toList();
         List<MetricDataResult> results = scope.node()
                 .metrics()
@@ -235,5 +219,17 @@ public final class QueueMonitor implements RegionLoop.Step {
                         counts.values().get(i),
                         sums.get(i)))
                 .toList();
+    }
+
+    private static MetricDataQuery sentSizeQuery(String queue, int period, String statistic) {
+        var sentSize = Metric.builder()
+                .namespace("AWS/SQS")
+                .metricName("SentMessageSize")
+                .dimensions(Dimension.builder().name("QueueName").value(queue).build())
+                .build();
+        return MetricDataQuery.builder()
+                .id("m" + statistic)
+                .metricStat(stat -> stat.stat(statistic).period(period).metric(sentSize))
+                .build();
     }
 }

@@ -136,19 +136,20 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
      * to store, which a further write rules out.
      */
     private SendMessageBatchResponse sendInOrder(List<SendMessageBatchRequestEntry> entries) {
-        var sent = entries.stream()
-                .map(each -> ModelCopy.into(
-                                SendMessageBatchResultEntry.builder(),
-                                call(
-                                        ModelCopy.into(SendMessageRequest.builder(), each)
-                                                .queueUrl(url())
-                                                .build(),
-                                        SendMessageResponse.class))
-                        .id(each.id())
-                        .build())
-                .toList();
+        var sent = entries.stream().map(this::sendOne).toList();
         engine.requireStorage(region);
         return SendMessageBatchResponse.builder().successful(sent).build();
+    }
+
+    private SendMessageBatchResultEntry sendOne(SendMessageBatchRequestEntry entry) {
+        SendMessageResponse response = call(
+                ModelCopy.into(SendMessageRequest.builder(), entry)
+                        .queueUrl(url())
+                        .build(),
+                SendMessageResponse.class);
+        return ModelCopy.into(SendMessageBatchResultEntry.builder(), response)
+                .id(entry.id())
+                .build();
     }
 
     void sendProbe() {
@@ -161,14 +162,11 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
                 .filter(each -> RECEIPT.matcher(each.receiptHandle()).matches())
                 .map(DeleteMessageBatchRequestEntry::id)
                 .collect(Collectors.toSet());
-        List<BatchResultErrorEntry> failed = call(
-                        DeleteMessageBatchRequest.builder()
-                                .queueUrl(url())
-                                .entries(entries)
-                                .build(),
-                        DeleteMessageBatchResponse.class)
-                .failed()
-                .stream()
+        var request = DeleteMessageBatchRequest.builder()
+                .queueUrl(url())
+                .entries(entries)
+                .build();
+        List<BatchResultErrorEntry> failed = call(request, DeleteMessageBatchResponse.class).failed().stream()
                 .filter(each -> !(each.code().equals("ReceiptHandleIsInvalid") && wellFormed.contains(each.id())))
                 .toList();
         count("NumberOfMessagesDeleted", entries.size() - failed.size());

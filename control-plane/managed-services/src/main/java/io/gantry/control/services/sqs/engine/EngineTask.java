@@ -82,10 +82,7 @@ public final class EngineTask {
         if (!SqsState.hasQueues(state)) {
             return member.service() != null || member.volume() != null
                     ? MemberPlans.retire(member)
-                    : Stream.concat(
-                                    definitions.stream().map(row -> ManagedServices.delete(row.key())),
-                                    SqsState.RETIRED.list(state, "").map(row -> SqsState.RETIRED.deletion(row.id())))
-                            .toList();
+                    : cleanUp(state, definitions);
         }
         if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
             return List.of(ManagedServices.createCluster());
@@ -110,34 +107,41 @@ public final class EngineTask {
                 ecs,
                 CreateServiceRequest.builder()
                         .placementConstraints(ManagedServices.servingCalls())
-                        .volumeConfigurations(ServiceVolumeConfiguration.builder()
-                                .name(VOLUME)
-                                .managedEBSVolume(volume ->
-                                        volume.roleArn("AWSServiceRoleForSQS").encrypted(true))
-                                .build())
+                        .volumeConfigurations(volumeConfiguration())
                         .build(),
                 key);
         if (service != null) {
             return List.of(new ServiceCommand.UpdateService(
                     member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
         }
-        return List.of(
-                member.volume() == null
-                        ? MemberPlans.createVolume(member, VOLUME_GIB, true, null)
-                        : new ServiceCommand.CreateService(
-                                member.key(),
-                                spec,
-                                1,
-                                MemberPlans.tags(member),
-                                key,
-                                deployment.getAsLong(),
-                                null,
-                                ""));
+        if (member.volume() == null) {
+            return List.of(MemberPlans.createVolume(member, VOLUME_GIB, true, null));
+        }
+        return List.of(new ServiceCommand.CreateService(
+                member.key(), spec, 1, MemberPlans.tags(member), key, deployment.getAsLong(), null, ""));
+    }
+
+    private static List<Command> cleanUp(State state, List<TaskDefinitionRow> definitions) {
+        return Stream.concat(
+                        definitions.stream().map(row -> ManagedServices.delete(row.key())),
+                        SqsState.RETIRED.list(state, "").map(row -> SqsState.RETIRED.deletion(row.id())))
+                .toList();
+    }
+
+    private static ServiceVolumeConfiguration volumeConfiguration() {
+        return ServiceVolumeConfiguration.builder()
+                .name(VOLUME)
+                .managedEBSVolume(
+                        volume -> volume.roleArn("AWSServiceRoleForSQS").encrypted(true))
+                .build();
     }
 
     private static RegisterTaskDefinitionRequest definition(EngineSettings settings) {
         var version = Engine.Version.parse("elasticmq");
         String image = settings.images().get(version);
+        String digest = ServerSpec.digest(version, String.valueOf(image), settings.queueMemoryMib(), OPTIONS);
+        var mount =
+                MountPoint.builder().sourceVolume(VOLUME).containerPath("/data").build();
         return RegisterTaskDefinitionRequest.builder()
                 .family(FAMILY)
                 .networkMode("none")
@@ -146,13 +150,8 @@ public final class EngineTask {
                 .containerDefinitions(version.container(image, Map.of("JAVA_TOOL_OPTIONS", OPTIONS))
                         .user("999:999")
                         .cpu(256)
-                        .dockerLabels(Map.of(
-                                DIGEST_LABEL,
-                                ServerSpec.digest(version, String.valueOf(image), settings.queueMemoryMib(), OPTIONS)))
-                        .mountPoints(MountPoint.builder()
-                                .sourceVolume(VOLUME)
-                                .containerPath("/data")
-                                .build())
+                        .dockerLabels(Map.of(DIGEST_LABEL, digest))
+                        .mountPoints(mount)
                         .build())
                 .build();
     }

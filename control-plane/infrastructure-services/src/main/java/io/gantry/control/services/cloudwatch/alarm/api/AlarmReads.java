@@ -49,14 +49,7 @@ public final class AlarmReads {
 
     private static DescribeAlarmsResponse describe(RequestContext context, DescribeAlarmsRequest request) {
         INVALID.unless(
-                Stream.of(
-                                        !request.alarmNames().isEmpty(),
-                                        request.alarmNamePrefix() != null,
-                                        request.childrenOfAlarmName() != null,
-                                        request.parentsOfAlarmName() != null)
-                                .filter(set -> set)
-                                .count()
-                        <= 1,
+                countSelectors(request) <= 1,
                 "At most one of AlarmNames, AlarmNamePrefix, ChildrenOfAlarmName and ParentsOfAlarmName may be set.");
         State state = context.state();
         var rows = candidates(state, request).filter(row -> selects(request, row));
@@ -73,6 +66,16 @@ public final class AlarmReads {
                         .map(row -> compositeAlarm(state, row, now))
                         .toList())
                 .build();
+    }
+
+    private static long countSelectors(DescribeAlarmsRequest request) {
+        return Stream.of(
+                        !request.alarmNames().isEmpty(),
+                        request.alarmNamePrefix() != null,
+                        request.childrenOfAlarmName() != null,
+                        request.parentsOfAlarmName() != null)
+                .filter(set -> set)
+                .count();
     }
 
     /** In the order of their names. */

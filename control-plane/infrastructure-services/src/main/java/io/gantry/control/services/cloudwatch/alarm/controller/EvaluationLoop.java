@@ -95,16 +95,8 @@ public final class EvaluationLoop implements RegionLoop.Step {
             return false;
         }
         int period = AlarmQuery.of(Check.present(row.model().metric(), row)).periodSeconds();
-        next.put(
-                row.id(),
-                new Next(
-                        row.version(),
-                        now
-                                + 1_000L
-                                        * Math.clamp(
-                                                period / EVALUATIONS_PER_PERIOD,
-                                                MIN_INTERVAL_SECONDS,
-                                                MAX_INTERVAL_SECONDS)));
+        int intervalSeconds = Math.clamp(period / EVALUATIONS_PER_PERIOD, MIN_INTERVAL_SECONDS, MAX_INTERVAL_SECONDS);
+        next.put(row.id(), new Next(row.version(), now + 1_000L * intervalSeconds));
         // A state that was set lasts as long as it may in CloudWatch.
         AlarmRow.Status status = row.model().status();
         return !status.manual() || now >= status.sinceMillis() + 1_000L * Math.min(period, MAX_INTERVAL_SECONDS);
@@ -135,16 +127,16 @@ public final class EvaluationLoop implements RegionLoop.Step {
                         isSignificant(scope, alarm, end),
                         (result, significant) -> Optional.ofNullable(
                                         significant ? Evaluator.evaluate(alarm, query.samples(result, end)) : null)
-                                .map(found -> result.messages().isEmpty()
-                                        ? found
-                                        : new Evaluator.Result(
-                                                found.state(),
-                                                found.reason()
-                                                        + ' '
-                                                        + result.messages()
-                                                                .getFirst()
-                                                                .value(),
-                                                found.data())));
+                                .map(found -> withFirstMessage(result, found)));
+    }
+
+    private static Evaluator.Result withFirstMessage(MetricDataResult result, Evaluator.Result found) {
+        return result.messages().isEmpty()
+                ? found
+                : new Evaluator.Result(
+                        found.state(),
+                        found.reason() + ' ' + result.messages().getFirst().value(),
+                        found.data());
     }
 
     /** False if the alarm ignores percentiles of few samples, and its newest datapoint is one. */

@@ -46,18 +46,15 @@ public final class AlarmHistory {
     static void add(Tx tx, AlarmRow alarm, HistoryItemType type, String summary, String data) {
         long number =
                 tx.get(NEWEST_FIRST).values().findFirst().map(Entry::number).orElse(0L) + 1;
-        tx.put(
-                NEWEST_FIRST,
-                new Entry(
-                        number,
-                        AlarmHistoryItem.builder()
-                                .alarmName(alarm.name())
-                                .alarmType(alarm.type())
-                                .timestamp(Instant.ofEpochMilli(tx.nowMillis()))
-                                .historyItemType(type)
-                                .historySummary(summary)
-                                .historyData(data)
-                                .build()));
+        var item = AlarmHistoryItem.builder()
+                .alarmName(alarm.name())
+                .alarmType(alarm.type())
+                .timestamp(Instant.ofEpochMilli(tx.nowMillis()))
+                .historyItemType(type)
+                .historySummary(summary)
+                .historyData(data)
+                .build();
+        tx.put(NEWEST_FIRST, new Entry(number, item));
         String prefix = alarm.name() + '\n';
         List<String> own = tx.get(BY_ALARM)
                 .streamFrom(prefix)

@@ -81,15 +81,23 @@ public final class AutoScalingTypes {
         for (AutoScalingGroup group : groups(context)) {
             context.call(
                     group.deletionProtection() == DeletionProtection.PREVENT_FORCE_DELETION
-                            ? UpdateAutoScalingGroupRequest.builder()
-                                    .autoScalingGroupName(context.id())
-                                    .minSize(0)
-                                    .maxSize(0)
-                                    .desiredCapacity(0)
-                            : DeleteAutoScalingGroupRequest.builder()
-                                    .autoScalingGroupName(context.id())
-                                    .forceDelete(true));
+                            ? scaleToZero(context)
+                            : forceDeletion(context));
         }
+    }
+
+    private static UpdateAutoScalingGroupRequest.Builder scaleToZero(ResourceContext context) {
+        return UpdateAutoScalingGroupRequest.builder()
+                .autoScalingGroupName(context.id())
+                .minSize(0)
+                .maxSize(0)
+                .desiredCapacity(0);
+    }
+
+    private static DeleteAutoScalingGroupRequest.Builder forceDeletion(ResourceContext context) {
+        return DeleteAutoScalingGroupRequest.builder()
+                .autoScalingGroupName(context.id())
+                .forceDelete(true);
     }
 
     private static boolean isDeleted(ResourceContext context) {

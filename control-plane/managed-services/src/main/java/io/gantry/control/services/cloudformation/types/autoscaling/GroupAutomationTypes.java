@@ -32,20 +32,21 @@ final class GroupAutomationTypes {
                 .name("LifecycleHookName", MAX_NAME_LENGTH)
                 .create(context -> {
                     String name = context.properties().required("LifecycleHookName");
-                    return Upserts.requireNew(
-                            name,
-                            !context.call(
-                                            context.request(DescribeLifecycleHooksRequest.builder())
-                                                    .lifecycleHookNames(name),
-                                            DescribeLifecycleHooksResponse.class)
-                                    .lifecycleHooks()
-                                    .isEmpty());
+                    return Upserts.requireNew(name, hookExists(context, name));
                 })
                 .configure(context -> context.call(context.request(PutLifecycleHookRequest.builder()
                         .heartbeatTimeout(3_600)
                         .defaultResult("ABANDON"))))
                 .delete(context -> context.call(context.request(DeleteLifecycleHookRequest.builder())), NOT_FOUND)
                 .build();
+    }
+
+    private static boolean hookExists(ResourceContext context, String name) {
+        return !context.call(
+                        context.request(DescribeLifecycleHooksRequest.builder()).lifecycleHookNames(name),
+                        DescribeLifecycleHooksResponse.class)
+                .lifecycleHooks()
+                .isEmpty();
     }
 
     static ResourceHandler policy() {

@@ -14,45 +14,50 @@ public final class CacheTypes {
     private CacheTypes() {}
 
     public static List<ResourceHandler> all() {
+
+        return List.of(cluster(), replicationGroup());
+    }
+
+    private static ResourceHandler cluster() {
+        var calls = new Calls(
+                ElastiCacheRequest.class,
+                "CacheCluster",
+                "CacheClusterId",
+                CacheState.CLUSTER_TYPE,
+                "CacheClusterNotFound");
+        Map<String, String> attributes = Map.of(
+                "RedisEndpoint.Address",
+                "CacheNodes.Endpoint.Address",
+                "RedisEndpoint.Port",
+                "CacheNodes.Endpoint.Port");
+        return cache(calls, attributes)
+                .lowerCaseName("ClusterName", 50)
+                .properties("VpcSecurityGroupIds")
+                .replacedBy("TransitEncryptionEnabled")
+                .normalize(properties -> properties
+                        .renamed("ClusterName", "CacheClusterId")
+                        .renamed("VpcSecurityGroupIds", "SecurityGroupIds"))
+                .build();
+    }
+
+    private static ResourceHandler replicationGroup() {
         String primary = "NodeGroups.PrimaryEndpoint.";
-        return List.of(
-                cache(
-                                new Calls(
-                                        ElastiCacheRequest.class,
-                                        "CacheCluster",
-                                        "CacheClusterId",
-                                        CacheState.CLUSTER_TYPE,
-                                        "CacheClusterNotFound"),
-                                Map.of(
-                                        "RedisEndpoint.Address",
-                                        "CacheNodes.Endpoint.Address",
-                                        "RedisEndpoint.Port",
-                                        "CacheNodes.Endpoint.Port"))
-                        .lowerCaseName("ClusterName", 50)
-                        .properties("VpcSecurityGroupIds")
-                        .replacedBy("TransitEncryptionEnabled")
-                        .normalize(properties -> properties
-                                .renamed("ClusterName", "CacheClusterId")
-                                .renamed("VpcSecurityGroupIds", "SecurityGroupIds"))
-                        .build(),
-                cache(
-                                new Calls(
-                                        ElastiCacheRequest.class,
-                                        "ReplicationGroup",
-                                        "ReplicationGroupId",
-                                        CacheState.GROUP_TYPE,
-                                        "ReplicationGroupNotFoundFault"),
-                                Map.of(
-                                        "PrimaryEndPoint.Address",
-                                        primary + "Address",
-                                        "PrimaryEndPoint.Port",
-                                        primary + "Port",
-                                        "ReaderEndPoint.Address",
-                                        primary + "Address",
-                                        "ReaderEndPoint.Port",
-                                        primary + "Port"))
-                        .lowerCaseName("ReplicationGroupId", 40)
-                        .build());
+        var calls = new Calls(
+                ElastiCacheRequest.class,
+                "ReplicationGroup",
+                "ReplicationGroupId",
+                CacheState.GROUP_TYPE,
+                "ReplicationGroupNotFoundFault");
+        Map<String, String> attributes = Map.of(
+                "PrimaryEndPoint.Address",
+                primary + "Address",
+                "PrimaryEndPoint.Port",
+                primary + "Port",
+                "ReaderEndPoint.Address",
+                primary + "Address",
+                "ReaderEndPoint.Port",
+                primary + "Port");
+        return cache(calls, attributes).lowerCaseName("ReplicationGroupId", 40).build();
     }
 
     private static ResourceHandler.Builder cache(Calls calls, Map<String, String> attributes) {

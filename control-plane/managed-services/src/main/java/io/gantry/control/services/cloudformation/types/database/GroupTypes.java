@@ -18,37 +18,49 @@ public final class GroupTypes {
 
     public static List<ResourceHandler> all() {
         return List.of(
-                subnets(
-                        "AWS::RDS::DBSubnetGroup",
-                        "DBSubnetGroupDescription",
-                        new Calls(
-                                RdsRequest.class,
-                                "DbSubnetGroup",
-                                "DBSubnetGroupName",
-                                RdsState.SUBNET_GROUP_TYPE,
-                                "DBSubnetGroupNotFoundFault")),
-                subnets(
-                        "AWS::ElastiCache::SubnetGroup",
-                        "Description",
-                        new Calls(
-                                ElastiCacheRequest.class,
-                                "CacheSubnetGroup",
-                                "CacheSubnetGroupName",
-                                CacheState.SUBNET_GROUP_TYPE,
-                                "CacheSubnetGroupNotFoundFault")),
+                dbSubnets(),
+                cacheSubnets(),
                 dbParameters("DBParameterGroup", RdsState.PARAMETER_GROUP_TYPE),
                 dbParameters("DBClusterParameterGroup", RdsState.CLUSTER_PARAMETER_GROUP_TYPE),
                 cacheParameters(),
+                optionGroup());
+    }
+
+    private static ResourceHandler dbSubnets() {
+        return subnets(
+                "AWS::RDS::DBSubnetGroup",
+                "DBSubnetGroupDescription",
                 new Calls(
-                                RdsRequest.class,
-                                "OptionGroup",
-                                "OptionGroupName",
-                                RdsState.OPTION_GROUP_TYPE,
-                                "OptionGroupNotFoundFault")
-                        .type("AWS::RDS::OptionGroup")
-                        .lowerCaseName("OptionGroupName", MAX_NAME_LENGTH)
-                        .properties("EngineName", "MajorEngineVersion", "OptionGroupDescription")
-                        .build());
+                        RdsRequest.class,
+                        "DbSubnetGroup",
+                        "DBSubnetGroupName",
+                        RdsState.SUBNET_GROUP_TYPE,
+                        "DBSubnetGroupNotFoundFault"));
+    }
+
+    private static ResourceHandler cacheSubnets() {
+        return subnets(
+                "AWS::ElastiCache::SubnetGroup",
+                "Description",
+                new Calls(
+                        ElastiCacheRequest.class,
+                        "CacheSubnetGroup",
+                        "CacheSubnetGroupName",
+                        CacheState.SUBNET_GROUP_TYPE,
+                        "CacheSubnetGroupNotFoundFault"));
+    }
+
+    private static ResourceHandler optionGroup() {
+        var calls = new Calls(
+                RdsRequest.class,
+                "OptionGroup",
+                "OptionGroupName",
+                RdsState.OPTION_GROUP_TYPE,
+                "OptionGroupNotFoundFault");
+        return calls.type("AWS::RDS::OptionGroup")
+                .lowerCaseName("OptionGroupName", MAX_NAME_LENGTH)
+                .properties("EngineName", "MajorEngineVersion", "OptionGroupDescription")
+                .build();
     }
 
     private static ResourceHandler subnets(String type, String description, Calls calls) {

@@ -55,6 +55,11 @@ public final class RdsTypes {
     private RdsTypes() {}
 
     public static List<ResourceHandler> all() {
+
+        return List.of(dbInstance(), dbCluster(), secretTargetAttachment());
+    }
+
+    private static ResourceHandler dbInstance() {
         var ofInstance = Stream.of(
                         "Endpoint.Address",
                         "Endpoint.Port",
@@ -64,52 +69,48 @@ public final class RdsTypes {
                         "InstanceCreateTime",
                         SECRET_ARN)
                 .collect(Collectors.toMap(name -> name, name -> name));
-        return List.of(
-                database(
-                                "AWS::RDS::DBInstance",
-                                INSTANCE,
-                                "DBSnapshotIdentifier",
-                                "Restore%sFromDbSnapshot",
-                                ofInstance)
-                        .properties("VPCSecurityGroups")
-                        .notReplacedBy("Port")
-                        .withoutEffect(
-                                "AllowMajorVersionUpgrade",
-                                "ApplyImmediately",
-                                "CertificateRotationRestart",
-                                "UseDefaultProcessorFeatures")
-                        .build(),
-                database(
-                                "AWS::RDS::DBCluster",
-                                CLUSTER,
-                                "SnapshotIdentifier",
-                                "Restore%sFromSnapshot",
-                                Map.of(
-                                        "Endpoint.Address",
-                                        "Endpoint",
-                                        "Endpoint.Port",
-                                        "Port",
-                                        "ReadEndpoint.Address",
-                                        "ReaderEndpoint",
-                                        "DBClusterArn",
-                                        "DBClusterArn",
-                                        "DBClusterResourceId",
-                                        "DbClusterResourceId",
-                                        SECRET_ARN,
-                                        SECRET_ARN))
-                        .replacedBy("MasterUsername")
-                        .withoutEffect("DBInstanceParameterGroupName", "PerformanceInsightsEnabled")
-                        .build(),
-                ResourceHandler.of("AWS::SecretsManager::SecretTargetAttachment")
-                        .properties("SecretId", "TargetId", "TargetType")
-                        .create(context -> context.identifiedBy(
-                                "Id",
-                                context.call(
-                                                context.request(DescribeSecretRequest.builder()),
-                                                DescribeSecretResponse.class)
-                                        .arn()))
-                        .configure(RdsTypes::attach)
-                        .build());
+        return database("AWS::RDS::DBInstance", INSTANCE, "DBSnapshotIdentifier", "Restore%sFromDbSnapshot", ofInstance)
+                .properties("VPCSecurityGroups")
+                .notReplacedBy("Port")
+                .withoutEffect(
+                        "AllowMajorVersionUpgrade",
+                        "ApplyImmediately",
+                        "CertificateRotationRestart",
+                        "UseDefaultProcessorFeatures")
+                .build();
+    }
+
+    private static ResourceHandler dbCluster() {
+        Map<String, String> attributes = Map.of(
+                "Endpoint.Address",
+                "Endpoint",
+                "Endpoint.Port",
+                "Port",
+                "ReadEndpoint.Address",
+                "ReaderEndpoint",
+                "DBClusterArn",
+                "DBClusterArn",
+                "DBClusterResourceId",
+                "DbClusterResourceId",
+                SECRET_ARN,
+                SECRET_ARN);
+        return database("AWS::RDS::DBCluster", CLUSTER, "SnapshotIdentifier", "Restore%sFromSnapshot", attributes)
+                .replacedBy("MasterUsername")
+                .withoutEffect("DBInstanceParameterGroupName", "PerformanceInsightsEnabled")
+                .build();
+    }
+
+    private static ResourceHandler secretTargetAttachment() {
+        return ResourceHandler.of("AWS::SecretsManager::SecretTargetAttachment")
+                .properties("SecretId", "TargetId", "TargetType")
+                .create(context -> context.identifiedBy("Id", secretArn(context)))
+                .configure(RdsTypes::attach)
+                .build();
+    }
+
+    private static String secretArn(ResourceContext context) {
+        return context.call(context.request(DescribeSecretRequest.builder()), DescribeSecretResponse.class)
+                .arn();
     }
 
     private static ResourceHandler.Builder database(
@@ -154,15 +155,17 @@ public final class RdsTypes {
                 context,
                 "Modify%s",
                 (calls.equals(INSTANCE) ? changes.renamed("Port", "DBPortNumber") : changes)
-                        .with(
-                                "CloudwatchLogsExportConfiguration",
-                                Map.of(
-                                        "EnableLogTypes",
-                                        logs,
-                                        "DisableLogTypes",
-                                        context.previous().texts(LOGS).stream()
-                                                .filter(log -> !logs.contains(log))
-                                                .toList())));
+                        .with("CloudwatchLogsExportConfiguration", logExportChanges(context, logs)));
+    }
+
+    private static Map<String, List<String>> logExportChanges(ResourceContext context, List<String> logs) {
+        return Map.of(
+                "EnableLogTypes",
+                logs,
+                "DisableLogTypes",
+                context.previous().texts(LOGS).stream()
+                        .filter(log -> !logs.contains(log))
+                        .toList());
     }
 
     private static void delete(ResourceContext context, Calls calls) {
@@ -191,29 +194,25 @@ public final class RdsTypes {
         SdkPojo target = calls.describe(context, context.properties().required("TargetId"));
         ObjectNode value;
         try {
-            value = JsonMapper.shared()
-                    .readValue(
-                            Objects.toString(
-                                    context.call(
-                                                    GetSecretValueRequest.builder()
-                                                            .secretId(context.id()),
-                                                    GetSecretValueResponse.class)
-                                            .secretString(),
-                                    ""),
-                            ObjectNode.class);
+            value = JsonMapper.shared().readValue(secretString(context), ObjectNode.class);
         } catch (JacksonException quotesTheSecret) {
             throw new ResourceException("The secret must be a JSON object.");
         }
-        value.put(
-                        "engine",
-                        RequestMembers.text(target, "Engine")
-                                .replace("aurora-", "")
-                                .replace("postgresql", "postgres"))
+        String engine =
+                RequestMembers.text(target, "Engine").replace("aurora-", "").replace("postgresql", "postgres");
+        value.put("engine", engine)
                 .put("host", RequestMembers.text(target, "Endpoint.Address", "Endpoint"))
                 .put(calls.nameMember().replace("DB", "db"), RequestMembers.text(target, calls.nameMember()));
         RequestMembers.values(target, calls.equals(CLUSTER) ? "Port" : "Endpoint.Port")
                 .forEach(port -> value.put("port", (Integer) port));
         RequestMembers.texts(target, "DBName", "DatabaseName").forEach(name -> value.put("dbname", name));
         context.call(PutSecretValueRequest.builder().secretId(context.id()).secretString(value.toString()));
+    }
+
+    private static String secretString(ResourceContext context) {
+        return Objects.toString(
+                context.call(GetSecretValueRequest.builder().secretId(context.id()), GetSecretValueResponse.class)
+                        .secretString(),
+                "");
     }
 }

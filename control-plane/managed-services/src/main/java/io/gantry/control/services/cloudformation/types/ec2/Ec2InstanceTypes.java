@@ -56,30 +56,8 @@ final class Ec2InstanceTypes {
                         "PublicDnsName",
                         "PublicIp",
                         "VpcId")
-                .create(context -> context.identifiedBy(
-                        "InstanceId",
-                        Ec2Tags.create(
-                                context,
-                                "instance",
-                                RunInstancesRequest.builder().minCount(1).maxCount(1),
-                                "Instances.InstanceId")))
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("SecurityGroupIds")) {
-                        context.call(ModifyInstanceAttributeRequest.builder()
-                                .instanceId(context.id())
-                                .groups(
-                                        context.properties().has("SecurityGroupIds")
-                                                ? context.properties().texts("SecurityGroupIds")
-                                                : List.of("default")));
-                    }
-                    if (context.isUpdate() && context.changed("DisableApiTermination")) {
-                        context.call(ModifyInstanceAttributeRequest.builder()
-                                .instanceId(context.id())
-                                .disableApiTermination(
-                                        flag -> flag.value(context.properties().flag("DisableApiTermination", false))));
-                    }
-                    Ec2Tags.update(context);
-                })
+                .create(context -> context.identifiedBy("InstanceId", runInstance(context)))
+                .configure(Ec2InstanceTypes::configureInstance)
                 .stable(Ec2InstanceTypes::isRunning)
                 .delete(
                         context ->
@@ -87,6 +65,29 @@ final class Ec2InstanceTypes {
                         "InvalidInstanceID.NotFound")
                 .deleted(context -> describe(context).state().name() == InstanceStateName.TERMINATED)
                 .build();
+    }
+
+    private static String runInstance(ResourceContext context) {
+        return Ec2Tags.create(
+                context, "instance", RunInstancesRequest.builder().minCount(1).maxCount(1), "Instances.InstanceId");
+    }
+
+    private static void configureInstance(ResourceContext context) {
+        if (context.isUpdate() && context.changed("SecurityGroupIds")) {
+            context.call(ModifyInstanceAttributeRequest.builder()
+                    .instanceId(context.id())
+                    .groups(
+                            context.properties().has("SecurityGroupIds")
+                                    ? context.properties().texts("SecurityGroupIds")
+                                    : List.of("default")));
+        }
+        if (context.isUpdate() && context.changed("DisableApiTermination")) {
+            context.call(ModifyInstanceAttributeRequest.builder()
+                    .instanceId(context.id())
+                    .disableApiTermination(
+                            flag -> flag.value(context.properties().flag("DisableApiTermination", false))));
+        }
+        Ec2Tags.update(context);
     }
 
     private static Properties normalize(Properties given) {
@@ -130,39 +131,42 @@ final class Ec2InstanceTypes {
                 .tags("Tags")
                 .properties("KeyName", "KeyType", "KeyFormat", "PublicKeyMaterial")
                 .notReplacedBy("Tags")
-                .create(context -> {
-                    Properties key = Ec2Tags.specified(context, "key-pair");
-                    String material = key.text("PublicKeyMaterial");
-                    SdkPojo created = context.call(
-                            material == null
-                                    ? key.into(CreateKeyPairRequest.builder())
-                                    : key.without("PublicKeyMaterial")
-                                            .into(ImportKeyPairRequest.builder())
-                                            .publicKeyMaterial(SdkBytes.fromUtf8String(material)),
-                            SdkPojo.class);
-                    Stream.of("KeyPairId", "KeyFingerprint", "KeyMaterial")
-                            .forEach(name -> context.setAttribute(name, RequestMembers.text(created, name)));
-                    return key.required("KeyName");
-                })
-                .configure(context -> {
-                    if (!context.attribute("KeyMaterial").isEmpty()) {
-                        context.call(PutParameterRequest.builder()
-                                .name(KEY_PARAMETERS + context.attribute("KeyPairId"))
-                                .type("SecureString")
-                                .value(context.attribute("KeyMaterial")));
-                        context.attributes().remove("KeyMaterial");
-                    }
-                    Ec2Tags.update(context, context.attribute("KeyPairId"));
-                })
-                .delete(
-                        context -> {
-                            context.call(DeleteKeyPairRequest.builder().keyPairId(context.attribute("KeyPairId")));
-                            if (!context.properties().has("PublicKeyMaterial")) {
-                                context.call(DeleteParameterRequest.builder()
-                                        .name(KEY_PARAMETERS + context.attribute("KeyPairId")));
-                            }
-                        },
-                        "ParameterNotFound")
+                .create(Ec2InstanceTypes::createKeyPair)
+                .configure(Ec2InstanceTypes::configureKeyPair)
+                .delete(Ec2InstanceTypes::deleteKeyPair, "ParameterNotFound")
                 .build();
+    }
+
+    private static String createKeyPair(ResourceContext context) {
+        Properties key = Ec2Tags.specified(context, "key-pair");
+        String material = key.text("PublicKeyMaterial");
+        SdkPojo created = context.call(
+                material == null
+                        ? key.into(CreateKeyPairRequest.builder())
+                        : key.without("PublicKeyMaterial")
+                                .into(ImportKeyPairRequest.builder())
+                                .publicKeyMaterial(SdkBytes.fromUtf8String(material)),
+                SdkPojo.class);
+        Stream.of("KeyPairId", "KeyFingerprint", "KeyMaterial")
+                .forEach(name -> context.setAttribute(name, RequestMembers.text(created, name)));
+        return key.required("KeyName");
+    }
+
+    private static void configureKeyPair(ResourceContext context) {
+        if (!context.attribute("KeyMaterial").isEmpty()) {
+            context.call(PutParameterRequest.builder()
+                    .name(KEY_PARAMETERS + context.attribute("KeyPairId"))
+                    .type("SecureString")
+                    .value(context.attribute("KeyMaterial")));
+            context.attributes().remove("KeyMaterial");
+        }
+        Ec2Tags.update(context, context.attribute("KeyPairId"));
+    }
+
+    private static void deleteKeyPair(ResourceContext context) {
+        context.call(DeleteKeyPairRequest.builder().keyPairId(context.attribute("KeyPairId")));
+        if (!context.properties().has("PublicKeyMaterial")) {
+            context.call(DeleteParameterRequest.builder().name(KEY_PARAMETERS + context.attribute("KeyPairId")));
+        }
     }
 }

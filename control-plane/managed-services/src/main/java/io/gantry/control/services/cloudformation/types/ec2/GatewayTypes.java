@@ -30,19 +30,20 @@ final class GatewayTypes {
 
     private static ResourceHandler internetGateway() {
         return Ec2Tags.tagged("AWS::EC2::InternetGateway")
-                .create(context -> context.identifiedBy(
-                        "InternetGatewayId",
-                        context.call(
-                                        Ec2Tags.specified(context, "internet-gateway")
-                                                .into(CreateInternetGatewayRequest.builder()),
-                                        CreateInternetGatewayResponse.class)
-                                .internetGateway()
-                                .internetGatewayId()))
+                .create(context -> context.identifiedBy("InternetGatewayId", createInternetGateway(context)))
                 .delete(
                         context -> context.call(
                                 DeleteInternetGatewayRequest.builder().internetGatewayId(context.id())),
                         "InvalidInternetGatewayID.NotFound")
                 .build();
+    }
+
+    private static String createInternetGateway(ResourceContext context) {
+        return context.call(
+                        Ec2Tags.specified(context, "internet-gateway").into(CreateInternetGatewayRequest.builder()),
+                        CreateInternetGatewayResponse.class)
+                .internetGateway()
+                .internetGatewayId();
     }
 
     /** A gateway has one attachment, so any change detaches it first, in place. */
@@ -65,16 +66,12 @@ final class GatewayTypes {
     }
 
     private static boolean isAttached(ResourceContext context) {
-        return !context.call(
-                        DescribeInternetGatewaysRequest.builder()
-                                .filters(
-                                        Ec2Tags.filter(
-                                                "internet-gateway-id",
-                                                context.properties().required("InternetGatewayId")),
-                                        Ec2Tags.filter(
-                                                "attachment.vpc-id",
-                                                context.properties().required("VpcId"))),
-                        DescribeInternetGatewaysResponse.class)
+        var request = DescribeInternetGatewaysRequest.builder()
+                .filters(
+                        Ec2Tags.filter(
+                                "internet-gateway-id", context.properties().required("InternetGatewayId")),
+                        Ec2Tags.filter("attachment.vpc-id", context.properties().required("VpcId")));
+        return !context.call(request, DescribeInternetGatewaysResponse.class)
                 .internetGateways()
                 .isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
 import io.gantry.control.services.cloudformation.resource.Properties;
+import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
 import java.util.Map;
@@ -33,43 +34,47 @@ final class LaunchTemplateTypes {
         return ResourceHandler.of("AWS::EC2::LaunchTemplate")
                 .model(CreateLaunchTemplateRequest::builder)
                 .name("LaunchTemplateName", MAX_NAME_LENGTH)
-                .normalize(template -> template.with(
-                        "Tags",
-                        template.objects("TagSpecifications").stream()
-                                .flatMap(each -> each.map("Tags").entrySet().stream())
-                                .collect(Collectors.toMap(
-                                        Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last, TreeMap::new))))
-                .create(context -> {
-                    LaunchTemplate template = context.call(
-                                    context.request(CreateLaunchTemplateRequest.builder()),
-                                    CreateLaunchTemplateResponse.class)
-                            .launchTemplate();
-                    context.setAttribute(
-                            "DefaultVersionNumber",
-                            template.defaultVersionNumber().toString());
-                    context.setAttribute(
-                            "LatestVersionNumber",
-                            template.latestVersionNumber().toString());
-                    return context.identifiedBy("LaunchTemplateId", template.launchTemplateId());
-                })
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("LaunchTemplateData", "VersionDescription")) {
-                        context.setAttribute(
-                                "LatestVersionNumber",
-                                context.call(
-                                                context.request(CreateLaunchTemplateVersionRequest.builder()),
-                                                CreateLaunchTemplateVersionResponse.class)
-                                        .launchTemplateVersion()
-                                        .versionNumber()
-                                        .toString());
-                    }
-                    Ec2Tags.update(context);
-                })
+                .normalize(template -> template.with("Tags", specifiedTags(template)))
+                .create(LaunchTemplateTypes::createTemplate)
+                .configure(LaunchTemplateTypes::configureTemplate)
                 .delete(
                         context -> context.call(
                                 DeleteLaunchTemplateRequest.builder().launchTemplateId(context.id())),
                         NOT_FOUND)
                 .build();
+    }
+
+    private static Map<String, String> specifiedTags(Properties template) {
+        return template.objects("TagSpecifications").stream()
+                .flatMap(each -> each.map("Tags").entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last, TreeMap::new));
+    }
+
+    private static String createTemplate(ResourceContext context) {
+        LaunchTemplate template = context.call(
+                        context.request(CreateLaunchTemplateRequest.builder()), CreateLaunchTemplateResponse.class)
+                .launchTemplate();
+        context.setAttribute(
+                "DefaultVersionNumber", template.defaultVersionNumber().toString());
+        context.setAttribute(
+                "LatestVersionNumber", template.latestVersionNumber().toString());
+        return context.identifiedBy("LaunchTemplateId", template.launchTemplateId());
+    }
+
+    private static void configureTemplate(ResourceContext context) {
+        if (context.isUpdate() && context.changed("LaunchTemplateData", "VersionDescription")) {
+            context.setAttribute("LatestVersionNumber", createVersion(context));
+        }
+        Ec2Tags.update(context);
+    }
+
+    private static String createVersion(ResourceContext context) {
+        return context.call(
+                        context.request(CreateLaunchTemplateVersionRequest.builder()),
+                        CreateLaunchTemplateVersionResponse.class)
+                .launchTemplateVersion()
+                .versionNumber()
+                .toString();
     }
 
     private static ResourceHandler configuration() {

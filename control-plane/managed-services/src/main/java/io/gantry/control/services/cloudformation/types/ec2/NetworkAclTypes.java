@@ -29,19 +29,20 @@ final class NetworkAclTypes {
     private static ResourceHandler acl() {
         return Ec2Tags.tagged("AWS::EC2::NetworkAcl")
                 .properties("VpcId")
-                .create(context -> context.identifiedBy(
-                        "Id",
-                        context.call(
-                                        Ec2Tags.specified(context, "network-acl")
-                                                .into(CreateNetworkAclRequest.builder()),
-                                        CreateNetworkAclResponse.class)
-                                .networkAcl()
-                                .networkAclId()))
+                .create(context -> context.identifiedBy("Id", createAcl(context)))
                 .delete(
                         context ->
                                 context.call(DeleteNetworkAclRequest.builder().networkAclId(context.id())),
                         NOT_FOUND)
                 .build();
+    }
+
+    private static String createAcl(ResourceContext context) {
+        return context.call(
+                        Ec2Tags.specified(context, "network-acl").into(CreateNetworkAclRequest.builder()),
+                        CreateNetworkAclResponse.class)
+                .networkAcl()
+                .networkAclId();
     }
 
     private static ResourceHandler entry() {
@@ -81,13 +82,13 @@ final class NetworkAclTypes {
     }
 
     private static String associate(ResourceContext context) {
+        ReplaceNetworkAclAssociationRequest.Builder request = context.request(
+                        ReplaceNetworkAclAssociationRequest.builder())
+                .associationId(
+                        VpcTypes.aclAssociation(context, context.properties().required("SubnetId")));
         return context.identifiedBy(
                 "AssociationId",
-                context.call(
-                                context.request(ReplaceNetworkAclAssociationRequest.builder())
-                                        .associationId(VpcTypes.aclAssociation(
-                                                context, context.properties().required("SubnetId"))),
-                                ReplaceNetworkAclAssociationResponse.class)
+                context.call(request, ReplaceNetworkAclAssociationResponse.class)
                         .newAssociationId());
     }
 

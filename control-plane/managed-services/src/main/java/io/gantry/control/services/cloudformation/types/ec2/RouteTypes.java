@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
+import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
 import software.amazon.awssdk.services.ec2.model.AssociateRouteTableRequest;
@@ -29,19 +30,20 @@ final class RouteTypes {
     private static ResourceHandler table() {
         return Ec2Tags.tagged("AWS::EC2::RouteTable")
                 .properties("VpcId")
-                .create(context -> context.identifiedBy(
-                        "RouteTableId",
-                        context.call(
-                                        Ec2Tags.specified(context, "route-table")
-                                                .into(CreateRouteTableRequest.builder()),
-                                        CreateRouteTableResponse.class)
-                                .routeTable()
-                                .routeTableId()))
+                .create(context -> context.identifiedBy("RouteTableId", createTable(context)))
                 .delete(
                         context ->
                                 context.call(DeleteRouteTableRequest.builder().routeTableId(context.id())),
                         "InvalidRouteTableID.NotFound")
                 .build();
+    }
+
+    private static String createTable(ResourceContext context) {
+        return context.call(
+                        Ec2Tags.specified(context, "route-table").into(CreateRouteTableRequest.builder()),
+                        CreateRouteTableResponse.class)
+                .routeTable()
+                .routeTableId();
     }
 
     private static ResourceHandler route() {
@@ -76,21 +78,10 @@ final class RouteTypes {
         return ResourceHandler.of("AWS::EC2::SubnetRouteTableAssociation")
                 .properties("RouteTableId", "SubnetId")
                 .notReplacedBy("RouteTableId")
-                .create(context -> context.identifiedBy(
-                        "Id",
-                        context.call(
-                                        context.request(AssociateRouteTableRequest.builder()),
-                                        AssociateRouteTableResponse.class)
-                                .associationId()))
+                .create(context -> context.identifiedBy("Id", associate(context)))
                 .configure(context -> {
                     if (context.isUpdate() && context.changed("RouteTableId")) {
-                        context.setAttribute(
-                                "Id",
-                                context.call(
-                                                context.request(ReplaceRouteTableAssociationRequest.builder())
-                                                        .associationId(context.attribute("Id")),
-                                                ReplaceRouteTableAssociationResponse.class)
-                                        .newAssociationId());
+                        context.setAttribute("Id", replaceAssociation(context));
                     }
                 })
                 .delete(
@@ -98,5 +89,18 @@ final class RouteTypes {
                                 DisassociateRouteTableRequest.builder().associationId(context.attribute("Id"))),
                         "InvalidAssociationID.NotFound")
                 .build();
+    }
+
+    private static String associate(ResourceContext context) {
+        return context.call(context.request(AssociateRouteTableRequest.builder()), AssociateRouteTableResponse.class)
+                .associationId();
+    }
+
+    private static String replaceAssociation(ResourceContext context) {
+        return context.call(
+                        context.request(ReplaceRouteTableAssociationRequest.builder())
+                                .associationId(context.attribute("Id")),
+                        ReplaceRouteTableAssociationResponse.class)
+                .newAssociationId();
     }
 }

@@ -56,27 +56,27 @@ final class SecurityGroupTypes {
                 .properties("GroupDescription", "VpcId", INGRESS, EGRESS)
                 .normalize(group -> group.change(INGRESS, rule -> validated(rule, SOURCES))
                         .change(EGRESS, rule -> validated(rule, DESTINATIONS)))
-                .create(context -> {
-                    String id = context.call(
-                                    Ec2Tags.specified(context, "security-group")
-                                            .renamed("GroupDescription", "Description")
-                                            .into(CreateSecurityGroupRequest.builder()),
-                                    CreateSecurityGroupResponse.class)
-                            .groupId();
-                    context.setAttribute("GroupId", id);
-                    // As in AWS, Ref gives the name of a group that names no VPC.
-                    return context.identifiedBy(
-                            "Id",
-                            context.properties().has("VpcId")
-                                    ? id
-                                    : context.properties().required("GroupName"));
-                })
+                .create(SecurityGroupTypes::createGroup)
                 .configure(SecurityGroupTypes::configureGroup)
                 .delete(
                         context -> context.call(
                                 DeleteSecurityGroupRequest.builder().groupId(context.attribute("GroupId"))),
                         GROUP_NOT_FOUND)
                 .build();
+    }
+
+    private static String createGroup(ResourceContext context) {
+        String id = context.call(
+                        Ec2Tags.specified(context, "security-group")
+                                .renamed("GroupDescription", "Description")
+                                .into(CreateSecurityGroupRequest.builder()),
+                        CreateSecurityGroupResponse.class)
+                .groupId();
+        context.setAttribute("GroupId", id);
+        // As in AWS, Ref gives the name of a group that names no VPC.
+        return context.identifiedBy(
+                "Id",
+                context.properties().has("VpcId") ? id : context.properties().required("GroupName"));
     }
 
     /** Rejects an unknown property of an inline rule. AWS ignores a GroupId there. */
@@ -105,16 +105,16 @@ final class SecurityGroupTypes {
         if (!context.isUpdate()) {
             context.setAttribute(
                     "VpcId",
-                    context.properties().has("VpcId")
-                            ? context.properties().required("VpcId")
-                            : context.call(
-                                            DescribeSecurityGroupsRequest.builder()
-                                                    .groupIds(id),
-                                            DescribeSecurityGroupsResponse.class)
-                                    .securityGroups()
-                                    .getFirst()
-                                    .vpcId());
+                    context.properties().has("VpcId") ? context.properties().required("VpcId") : vpcIdOf(context, id));
         }
+    }
+
+    private static String vpcIdOf(ResourceContext context, String groupId) {
+        return context.call(
+                        DescribeSecurityGroupsRequest.builder().groupIds(groupId), DescribeSecurityGroupsResponse.class)
+                .securityGroups()
+                .getFirst()
+                .vpcId();
     }
 
     /** Leaves other rules alone, and tolerates what a failed update has partly applied. */
@@ -158,32 +158,31 @@ final class SecurityGroupTypes {
                 .properties(RULE)
                 .properties("GroupId")
                 .replacedByAllBut("Description")
-                .create(context -> context.identifiedBy(
-                        "Id",
-                        egress
-                                ? createEgress(context)
-                                : context.call(
-                                                authorization(false, context.properties()),
-                                                AuthorizeSecurityGroupIngressResponse.class)
-                                        .securityGroupRules()
-                                        .getFirst()
-                                        .securityGroupRuleId()))
+                .create(context -> context.identifiedBy("Id", egress ? createEgress(context) : createIngress(context)))
                 .configure(context -> {
                     if (context.isUpdate() && context.changed("Description")) {
                         context.call(description(egress, context.properties()));
                     }
                 })
-                .delete(
-                        context -> context.call(
-                                egress
-                                        ? group(context.properties())
-                                                .into(RevokeSecurityGroupEgressRequest.builder())
-                                                .securityGroupRuleIds(context.id())
-                                        : group(context.properties())
-                                                .into(RevokeSecurityGroupIngressRequest.builder())
-                                                .securityGroupRuleIds(context.id())),
-                        RULE_NOT_FOUND,
-                        GROUP_NOT_FOUND);
+                .delete(context -> deleteRule(context, egress), RULE_NOT_FOUND, GROUP_NOT_FOUND);
+    }
+
+    private static String createIngress(ResourceContext context) {
+        return context.call(authorization(false, context.properties()), AuthorizeSecurityGroupIngressResponse.class)
+                .securityGroupRules()
+                .getFirst()
+                .securityGroupRuleId();
+    }
+
+    private static void deleteRule(ResourceContext context, boolean egress) {
+        context.call(
+                egress
+                        ? group(context.properties())
+                                .into(RevokeSecurityGroupEgressRequest.builder())
+                                .securityGroupRuleIds(context.id())
+                        : group(context.properties())
+                                .into(RevokeSecurityGroupIngressRequest.builder())
+                                .securityGroupRuleIds(context.id()));
     }
 
     /** The first egress rule takes the place of the one that the group was created with. */

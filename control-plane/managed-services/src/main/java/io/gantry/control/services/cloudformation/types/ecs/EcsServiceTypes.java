@@ -158,39 +158,42 @@ final class EcsServiceTypes {
                 .model(CreateTaskSetRequest::builder)
                 .tags("Tags")
                 .replacedByAllBut("Scale", "Tags")
-                .create(context -> {
-                    TaskSet set = context.call(
-                                    context.request(CreateTaskSetRequest.builder()), CreateTaskSetResponse.class)
-                            .taskSet();
-                    context.setAttribute("Id", set.id());
-                    context.setAttribute("Arn", set.taskSetArn());
-                    return String.join(
-                            "|",
-                            context.properties().required("Cluster"),
-                            context.properties().required("Service"),
-                            set.id());
-                })
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("Scale")) {
-                        var request = UpdateTaskSetRequest.builder()
-                                .taskSet(context.attribute("Id"))
-                                .scale(scale -> scale.unit(ScaleUnit.PERCENT).value(0.0));
-                        context.call(context.request(request));
-                    }
-                    EcsTypes.updateTags(context, context.attribute("Arn"));
-                })
+                .create(EcsServiceTypes::createTaskSet)
+                .configure(EcsServiceTypes::configureTaskSet)
                 .stable(context -> describeTaskSet(context).stream().allMatch(EcsDeployments::isSteady))
-                .delete(
-                        context -> {
-                            if (isDeletable(context)) {
-                                context.call(context.request(DeleteTaskSetRequest.builder())
-                                        .taskSet(context.attribute("Id"))
-                                        .force(true));
-                            }
-                        },
-                        GONE)
+                .delete(EcsServiceTypes::deleteTaskSet, GONE)
                 .deleted(context -> !isDeletable(context))
                 .build();
+    }
+
+    private static String createTaskSet(ResourceContext context) {
+        TaskSet set = context.call(context.request(CreateTaskSetRequest.builder()), CreateTaskSetResponse.class)
+                .taskSet();
+        context.setAttribute("Id", set.id());
+        context.setAttribute("Arn", set.taskSetArn());
+        return String.join(
+                "|",
+                context.properties().required("Cluster"),
+                context.properties().required("Service"),
+                set.id());
+    }
+
+    private static void configureTaskSet(ResourceContext context) {
+        if (context.isUpdate() && context.changed("Scale")) {
+            var request = UpdateTaskSetRequest.builder()
+                    .taskSet(context.attribute("Id"))
+                    .scale(scale -> scale.unit(ScaleUnit.PERCENT).value(0.0));
+            context.call(context.request(request));
+        }
+        EcsTypes.updateTags(context, context.attribute("Arn"));
+    }
+
+    private static void deleteTaskSet(ResourceContext context) {
+        if (isDeletable(context)) {
+            context.call(context.request(DeleteTaskSetRequest.builder())
+                    .taskSet(context.attribute("Id"))
+                    .force(true));
+        }
     }
 
     /** ECS deletes the primary task set only with its service. */

@@ -91,59 +91,58 @@ final class ListenerTypes {
                 .model(CreateRuleRequest::builder)
                 .required("ListenerArn")
                 .unsupported("Transforms")
-                .create(context -> {
-                    context.setAttribute("IsDefault", false);
-                    return context.identifiedBy(
-                            "RuleArn",
-                            context.call(context.request(CreateRuleRequest.builder()), CreateRuleResponse.class)
-                                    .rules()
-                                    .getFirst()
-                                    .ruleArn());
-                })
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("Actions", "Conditions")) {
-                        context.call(
-                                context.request(ModifyRuleRequest.builder()).ruleArn(context.id()));
-                    }
-                    if (context.isUpdate() && context.changed("Priority")) {
-                        context.call(SetRulePrioritiesRequest.builder()
-                                .rulePriorities(context.request(RulePriorityPair.builder())
-                                        .ruleArn(context.id())
-                                        .build()));
-                    }
-                })
+                .create(ListenerTypes::createRule)
+                .configure(ListenerTypes::configureRule)
                 .delete(context -> context.call(DeleteRuleRequest.builder().ruleArn(context.id())), "RuleNotFound")
                 .build();
+    }
+
+    private static String createRule(ResourceContext context) {
+        context.setAttribute("IsDefault", false);
+        return context.identifiedBy(
+                "RuleArn",
+                context.call(context.request(CreateRuleRequest.builder()), CreateRuleResponse.class)
+                        .rules()
+                        .getFirst()
+                        .ruleArn());
+    }
+
+    private static void configureRule(ResourceContext context) {
+        if (context.isUpdate() && context.changed("Actions", "Conditions")) {
+            context.call(context.request(ModifyRuleRequest.builder()).ruleArn(context.id()));
+        }
+        if (context.isUpdate() && context.changed("Priority")) {
+            context.call(SetRulePrioritiesRequest.builder()
+                    .rulePriorities(context.request(RulePriorityPair.builder())
+                            .ruleArn(context.id())
+                            .build()));
+        }
     }
 
     static ResourceHandler certificate() {
         return ResourceHandler.of("AWS::ElasticLoadBalancingV2::ListenerCertificate")
                 .model(AddListenerCertificatesRequest::builder)
                 .create(context -> context.identifiedBy("Id", context.token()))
-                .configure(context -> {
-                    var added = context.request(AddListenerCertificatesRequest.builder())
-                            .build();
-                    context.call(added);
-                    List<Certificate> removed =
-                            context
-                                    .previous()
-                                    .into(AddListenerCertificatesRequest.builder())
-                                    .build()
-                                    .certificates()
-                                    .stream()
-                                    .filter(each -> !added.certificates().contains(each))
-                                    .toList();
-                    if (!removed.isEmpty()) {
-                        context.call(RemoveListenerCertificatesRequest.builder()
-                                .listenerArn(added.listenerArn())
-                                .certificates(removed));
-                    }
-                })
+                .configure(ListenerTypes::configureCertificates)
                 // The certificate may have become the listener's default, which stays.
                 .delete(
                         context -> context.call(context.request(RemoveListenerCertificatesRequest.builder())),
                         "ListenerNotFound",
                         "OperationNotPermitted")
                 .build();
+    }
+
+    private static void configureCertificates(ResourceContext context) {
+        var added = context.request(AddListenerCertificatesRequest.builder()).build();
+        context.call(added);
+        List<Certificate> removed =
+                context.previous().into(AddListenerCertificatesRequest.builder()).build().certificates().stream()
+                        .filter(each -> !added.certificates().contains(each))
+                        .toList();
+        if (!removed.isEmpty()) {
+            context.call(RemoveListenerCertificatesRequest.builder()
+                    .listenerArn(added.listenerArn())
+                    .certificates(removed));
+        }
     }
 }

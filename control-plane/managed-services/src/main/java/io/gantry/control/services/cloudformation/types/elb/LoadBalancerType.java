@@ -27,15 +27,8 @@ final class LoadBalancerType {
     static ResourceHandler handler() {
         return ElbSteps.declare(
                         "LoadBalancer",
-                        context -> Optional.of(context.properties().required("Name"))
-                                .filter(name -> context.callIgnoring(
-                                        DescribeLoadBalancersRequest.builder().names(name), "LoadBalancerNotFound")),
-                        context -> context.call(
-                                        context.request(CreateLoadBalancerRequest.builder()),
-                                        CreateLoadBalancerResponse.class)
-                                .loadBalancers()
-                                .getFirst()
-                                .loadBalancerArn(),
+                        LoadBalancerType::findExisting,
+                        LoadBalancerType::create,
                         LoadBalancerType::configure,
                         arn -> DeleteLoadBalancerRequest.builder().loadBalancerArn(arn))
                 .model(CreateLoadBalancerRequest::builder)
@@ -45,6 +38,19 @@ final class LoadBalancerType {
                 .withoutEffect(ENFORCE, "EnableCapacityReservationProvisionStabilize", "MinimumLoadBalancerCapacity")
                 .unsupported("Ipv4IpamPoolId")
                 .build();
+    }
+
+    private static Optional<String> findExisting(ResourceContext context) {
+        return Optional.of(context.properties().required("Name"))
+                .filter(name -> context.callIgnoring(
+                        DescribeLoadBalancersRequest.builder().names(name), "LoadBalancerNotFound"));
+    }
+
+    private static String create(ResourceContext context) {
+        return context.call(context.request(CreateLoadBalancerRequest.builder()), CreateLoadBalancerResponse.class)
+                .loadBalancers()
+                .getFirst()
+                .loadBalancerArn();
     }
 
     private static void configure(ResourceContext context) {

@@ -30,15 +30,8 @@ final class TargetGroupType {
     static ResourceHandler handler() {
         return ElbSteps.declare(
                         "TargetGroup",
-                        context -> Optional.of(context.properties().required("Name"))
-                                .filter(name -> context.callIgnoring(
-                                        DescribeTargetGroupsRequest.builder().names(name), "TargetGroupNotFound")),
-                        context -> context.call(
-                                        context.request(CreateTargetGroupRequest.builder()),
-                                        CreateTargetGroupResponse.class)
-                                .targetGroups()
-                                .getFirst()
-                                .targetGroupArn(),
+                        TargetGroupType::findExisting,
+                        TargetGroupType::create,
                         TargetGroupType::configure,
                         arn -> DeleteTargetGroupRequest.builder().targetGroupArn(arn))
                 .model(CreateTargetGroupRequest::builder)
@@ -48,6 +41,19 @@ final class TargetGroupType {
                 .properties(ATTRIBUTES)
                 .unsupported("TargetControlPort")
                 .build();
+    }
+
+    private static Optional<String> findExisting(ResourceContext context) {
+        return Optional.of(context.properties().required("Name"))
+                .filter(name -> context.callIgnoring(
+                        DescribeTargetGroupsRequest.builder().names(name), "TargetGroupNotFound"));
+    }
+
+    private static String create(ResourceContext context) {
+        return context.call(context.request(CreateTargetGroupRequest.builder()), CreateTargetGroupResponse.class)
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
     }
 
     private static void configure(ResourceContext context) {

@@ -59,18 +59,16 @@ public final class IamTypes {
     private IamTypes() {}
 
     public static List<ResourceHandler> all() {
-        return Stream.concat(
-                        Stream.of(
-                                role(),
-                                user(),
-                                group(),
-                                instanceProfile(),
-                                serviceLinkedRole(),
-                                oidcProvider(),
-                                IamUserTypes.accessKey(),
-                                IamUserTypes.groupAddition()),
-                        IamPolicyTypes.all().stream())
-                .toList();
+        Stream<ResourceHandler> identities = Stream.of(
+                role(),
+                user(),
+                group(),
+                instanceProfile(),
+                serviceLinkedRole(),
+                oidcProvider(),
+                IamUserTypes.accessKey(),
+                IamUserTypes.groupAddition());
+        return Stream.concat(identities, IamPolicyTypes.all().stream()).toList();
     }
 
     private static ResourceHandler role() {
@@ -259,27 +257,30 @@ public final class IamTypes {
         return ResourceHandler.of("AWS::IAM::ServiceLinkedRole")
                 .model(CreateServiceLinkedRoleRequest::builder)
                 .replacedByAllBut("Description")
-                .create(context -> {
-                    String name = context.call(
-                                    context.request(CreateServiceLinkedRoleRequest.builder()),
-                                    CreateServiceLinkedRoleResponse.class)
-                            .role()
-                            .roleName();
-                    context.setAttribute("RoleName", name);
-                    return name;
-                })
-                .configure(context -> {
-                    if (context.isUpdate() && context.changed("Description")) {
-                        context.call(context.request(
-                                        UpdateRoleDescriptionRequest.builder().description(""))
-                                .roleName(context.id()));
-                    }
-                })
+                .create(IamTypes::createServiceLinkedRole)
+                .configure(IamTypes::configureServiceLinkedRole)
                 .delete(
                         context -> context.call(
                                 DeleteServiceLinkedRoleRequest.builder().roleName(context.id())),
                         GONE)
                 .build();
+    }
+
+    private static String createServiceLinkedRole(ResourceContext context) {
+        String name = context.call(
+                        context.request(CreateServiceLinkedRoleRequest.builder()),
+                        CreateServiceLinkedRoleResponse.class)
+                .role()
+                .roleName();
+        context.setAttribute("RoleName", name);
+        return name;
+    }
+
+    private static void configureServiceLinkedRole(ResourceContext context) {
+        if (context.isUpdate() && context.changed("Description")) {
+            context.call(context.request(UpdateRoleDescriptionRequest.builder().description(""))
+                    .roleName(context.id()));
+        }
     }
 
     private static ResourceHandler oidcProvider() {
