@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prepares the machine and runs the tests; "./gantry test" calls it with a JDK in JAVA_HOME.
-# Usage: test.sh [--suite NAME]... [--full] [MAVEN_OPTION...]
+# Usage: test.sh [--quick] [--module DIRECTORY] [--changed [BASE]] [--suite NAME]... [--full] [MAVEN_OPTION...]
 set -euo pipefail
 
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
@@ -24,12 +24,52 @@ add_suite() {
     suites+=("$1")
 }
 
+add_changed_suites() {
+    local changed
+    changed=$(scripts/changed-suites.sh "$@")
+    printf 'The changes can affect: %s\n' "$(xargs <<<"${changed:-no suite}")"
+    if [ -n "$changed" ]; then mapfile -t -O "${#suites[@]}" suites <<<"$changed"; fi
+}
+
+# Selects the quick tests of one module. Maven builds the modules below it, but finds no test in them.
+add_module() {
+    local module=${1%/} classes
+    if [ ! -f "$module/pom.xml" ] || [ ! -d "$module/src/test/java" ]; then
+        printf "There is no module '%s' with tests. The modules are: %s\n" "$1" \
+            "$(printf '%s\n' {.,control-plane}/*/src/test/java | sed 's,^\./,,; s,/src/.*,,' | xargs)" >&2
+        exit 2
+    fi
+    classes=$(find "$module/src/test/java" -name '*Test.java' -printf '%P,')
+    maven_options+=(-pl "$module" -am "-Dtest=$classes" -Dsurefire.failIfNoSpecifiedTests=false)
+    suites+=(quick)
+}
+
 # Sets suites and maven_options.
 parse_arguments() {
+    local fallback=(default)
     suites=()
     maven_options=()
     while [ "$#" -gt 0 ]; do
         case $1 in
+            --quick) suites+=(quick) ;;
+            --module=*) add_module "${1#*=}" ;;
+            --module)
+                add_module "${2:-}"
+                shift
+                ;;
+            --changed=*)
+                fallback=()
+                add_changed_suites "${1#*=}"
+                ;;
+            --changed)
+                fallback=()
+                if [[ ${2:--} == -* ]]; then
+                    add_changed_suites
+                else
+                    add_changed_suites "$2"
+                    shift
+                fi
+                ;;
             --full) mapfile -t suites < <(all_suites) ;;
             --suite=*) add_suite "${1#*=}" ;;
             --suite)
@@ -40,7 +80,8 @@ parse_arguments() {
         esac
         shift
     done
-    if [ "${#suites[@]}" -eq 0 ]; then suites=(default); fi
+    if [ "${#suites[@]}" -eq 0 ]; then suites=("${fallback[@]}"); fi
+    mapfile -t suites < <(printf '%s\n' "${suites[@]}" | awk 'NF && !seen[$0]++')
 }
 
 prepare_suite() {
@@ -84,12 +125,20 @@ check_skips() {
     fi
 }
 
-# Builds and runs the tests that the options select, and checks that none was skipped.
-verify() {
+print_slowest_classes() {
+    echo 'The slowest classes:'
+    find ./*/target control-plane/*/target -path '*-reports/TEST-*.xml' -exec grep -h -m1 '<testsuite ' {} + |
+        sed -E 's/.* name="([^"]*)" time="([^"]*)".*/\2 \1/' |
+        LC_ALL=C sort -rn | LC_ALL=C awk 'NR <= 10 { printf "%7.1f s  %s\n", $1, $2 }'
+}
+
+# run_maven PHASE OPTION...: builds and runs the tests that the options select, and checks that none was skipped.
+run_maven() {
     local status=0
     rm -rf -- {.,control-plane}/*/target/{surefire,failsafe}-reports
     env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true \
-        mvn -B -T2 -Dspotless.check.skip verify "$@" "${maven_options[@]}" || status=$?
+        mvn -B -T2 -Dspotless.check.skip "$@" "${maven_options[@]}" || status=$?
+    print_slowest_classes || true
     check_skips || status=1
     return "$status"
 }
@@ -99,7 +148,7 @@ run_default_suite() {
     # Static analysis takes several times as long as compiling, so it uses the CPU time that the tests leave.
     setpriv --pdeathsig TERM nice -n 19 mvn -B -Panalysis -pl analysis -am test-compile "${maven_options[@]}" >"$log" 2>&1 &
     analysis=$!
-    verify || status=$?
+    run_maven verify || status=$?
     if wait "$analysis"; then
         echo 'The format check, Error Prone and NullAway passed'
     else
@@ -110,11 +159,16 @@ run_default_suite() {
     return "$status"
 }
 
+# Runs the default suite's tests that need no tool and no packaged program, and do not wait in real time.
+run_quick_tests() {
+    run_maven test -Dexec.skip '-DexcludedGroups=docker | not-quick'
+}
+
 run_named_suite() {
     local seed
     seed=$(date +%s)
     printf 'Fresh seeds start at %d; -Dgantry.seed=%d repeats them.\n' "$seed" "$seed"
-    verify "-Dgroups=$1" -Dtest.jit=-XX:+TieredCompilation -Dgantry.system=full -Dgantry.fuzz=100 "-Dgantry.seed=$seed"
+    run_maven verify "-Dgroups=$1" -Dtest.jit=-XX:+TieredCompilation -Dgantry.system=full -Dgantry.fuzz=100 "-Dgantry.seed=$seed"
 }
 
 parse_arguments "$@"
@@ -129,6 +183,8 @@ for suite in "${suites[@]}"; do
         lint_python || suite_status=$?
         check_console || suite_status=$?
         run_default_suite || suite_status=$?
+    elif [ "$suite" = quick ]; then
+        run_quick_tests || suite_status=$?
     else
         run_named_suite "$suite" || suite_status=$?
     fi

@@ -41,6 +41,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Log events in the real object stores, with control-plane nodes in this process. */
+@Tag("not-quick")
 class LogStorageTest {
     private static final String KEY = "AKIDEXAMPLE";
     private static final String SECRET = "example-secret";

@@ -28,8 +28,8 @@ final class SuitesTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern TAG = Pattern.compile("@(?:[a-z.]+)?Tag\\(\"([^\"]*)\"\\)");
 
-    /** They select the tests that CurrentEnginesTest repeats. */
-    private static final Set<String> ENGINE_TAGS = Set.of("docker", "not-podman");
+    /** They select the tests that are repeated on other container engines, and those that {@code --quick} omits. */
+    private static final Set<String> OTHER_TAGS = Set.of("docker", "not-podman", "not-quick");
 
     private static final Map<String, List<String>> TOOLS_BY_SUITE = new TreeMap<>();
     private static final Map<Path, String> TEST_SOURCES = new TreeMap<>();
@@ -98,7 +98,7 @@ final class SuitesTest {
     void everyTagIsASuiteAndEverySuiteHasTests() {
         var fileByTag = new TreeMap<String, Path>();
         TEST_SOURCES.forEach((file, text) -> groups(TAG, text).forEach(tag -> fileByTag.put(tag, file)));
-        fileByTag.keySet().removeAll(ENGINE_TAGS);
+        fileByTag.keySet().removeAll(OTHER_TAGS);
         assertThat(fileByTag).containsOnlyKeys(TOOLS_BY_SUITE.keySet());
     }
 

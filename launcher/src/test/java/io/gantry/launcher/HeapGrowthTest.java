@@ -9,10 +9,12 @@ import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a heap grows is up to the JVM and its options, so this takes a process with a node's. */
+@Tag("not-quick")
 class HeapGrowthTest {
     private static final int MIB = 1 << 20;
 

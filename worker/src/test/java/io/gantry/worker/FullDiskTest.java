@@ -11,11 +11,13 @@ import io.vertx.core.http.ServerWebSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A whole worker whose data directory is a small file system. */
+@Tag("not-quick")
 final class FullDiskTest {
     @TempDir
     Path disk;

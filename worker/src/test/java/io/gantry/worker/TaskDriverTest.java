@@ -40,10 +40,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The driver with a disk that is full for a while and a clock that is set. */
+@Tag("not-quick")
 final class TaskDriverTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:1:task/demo/t1";
     private static final ContainerKey KEY = new ContainerKey(ARN, "web");

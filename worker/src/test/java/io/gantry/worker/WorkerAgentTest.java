@@ -30,11 +30,13 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A whole worker with processes as its containers, over real sockets. */
+@Tag("not-quick")
 final class WorkerAgentTest {
     private static final String TASK = "arn:aws:ecs:us-east-1:1:task/demo/t1";
 

@@ -16,8 +16,10 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("not-quick")
 final class NetworkCutTest {
     private static final Member N1 = new Member("n1", Kind.CONTROL_PLANE, 9_640);
     private static final Member N2 = new Member("n2", Kind.CONTROL_PLANE, 9_650);

@@ -23,8 +23,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("not-quick")
 class MembershipTest {
     /** Longer than other calls wait. */
     private static final long LEADER_DELAY_MILLIS = 16_000;

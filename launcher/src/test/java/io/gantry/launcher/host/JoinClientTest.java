@@ -30,12 +30,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Join tokens against a node in this process. */
+@Tag("not-quick")
 class JoinClientTest {
     private static final CertificateAuthority AUTHORITY =
             CertificateAuthority.generate(Instant.parse("2026-01-01T00:00:00Z"));

@@ -18,11 +18,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each side receives when the other responds early, falls silent or closes. */
+@Tag("not-quick")
 final class ConnectionEndTest {
     private static final int LARGE = 16 << 20;
     private static final String UPLOAD = "POST / HTTP/1.1|Host: a|Content-Length: " + LARGE + "||";

@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams that share a connection do not harm each other. */
+@Tag("not-quick")
 final class Http2StreamsTest {
     @AutoClose
     private final BalancerFixture balancer = new BalancerFixture();

@@ -25,9 +25,11 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queries servers on the loopback with BIND's {@code dig}. */
+@Tag("not-quick")
 final class NameServerTest {
     private static final List<String> MANY =
             IntStream.rangeClosed(1, 100).mapToObj(i -> "10.0.1." + i).toList();

@@ -28,9 +28,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of orders and of containers while the engine hangs, fails, forgets or comes back. */
+@Tag("not-quick")
 final class BrokenEngineTest {
     private static final ContainerKey KEY = new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/t1", "web");
     private static final String NEVER = "0001-01-01T00:00:00Z";

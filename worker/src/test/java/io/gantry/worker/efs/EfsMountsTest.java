@@ -20,10 +20,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Needs root, to mount. */
+@Tag("not-quick")
 final class EfsMountsTest {
     private static final FileSystemKey KEY = new FileSystemKey("111", "us-east-1", "fs-1");
 

@@ -32,10 +32,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Asked as containers ask; what Amazon's agent answered is in answers.txt. */
+@Tag("not-quick")
 class EndpointServerTest {
     private static final String INSTANCE =
             "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/00000000000000000000000000abc001";

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The requests that are rejected; NamespaceFaultsTest and FaultInjectionIT show the effects. */
+@Tag("not-quick")
 class FaultRoutesTest {
     private static final String ARN = CapturedTask.ARN;
     private static final String ID = new ContainerIds("s").of(new ContainerKey(ARN, "web"));

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several workers of a machine and one address, in earnest but for the time between looks. */
+@Tag("not-quick")
 class SharedAddressTest {
     private static final String ADDRESS = "127.0.0.77";
     private static final Duration SECONDS = Duration.ofSeconds(5);

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("not-quick")
 final class LogShipperTest {
     private static final List<String> LINES = IntStream.range(0, 1_000)
             .mapToObj(i -> "%04d".formatted(i) + "x".repeat(9_970))

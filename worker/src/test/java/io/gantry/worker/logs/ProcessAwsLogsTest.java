@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+@Tag("not-quick")
 final class ProcessAwsLogsTest extends AwsLogsRuntimeTest {
     @Override
     protected ContainerRuntime engine(Path directory, Consumer<AgentEvent> events) {

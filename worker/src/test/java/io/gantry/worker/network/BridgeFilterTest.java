@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A host that routes between two accounts, each in a network namespace. */
+@Tag("not-quick")
 class BridgeFilterTest {
     /** Echo requests with one id are one connection to conntrack. */
     private static final String PING = """

@@ -18,11 +18,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Sends real packets between three hosts. The tests that change the VPCs come last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("not-quick")
 class DataPlaneTest {
     private static final Rule ALL = new Rule(-1, -1, -1, "0.0.0.0/0", null);
     private static final Group WEB = new Group(

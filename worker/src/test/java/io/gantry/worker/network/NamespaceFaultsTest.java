@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends real packets between two network namespaces that have no link to this machine. */
+@Tag("not-quick")
 class NamespaceFaultsTest {
     private static final String PEER = "192.0.2.2";
     private static final String OTHER = "192.0.2.3";

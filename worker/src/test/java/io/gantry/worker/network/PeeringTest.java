@@ -10,9 +10,11 @@ import io.gantry.common.model.VpcNetwork.PeerRoute;
 import io.gantry.common.model.VpcNetwork.Peering;
 import io.gantry.common.model.VpcNetwork.Rule;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends real packets between three VPCs, of which the second is the peer of the others. */
+@Tag("not-quick")
 class PeeringTest {
     /** Has the task aN on the first host and bN on the second. Port 5432 admits only the first VPC's group. */
     private static VpcNetwork vpc(int n, Peering... peerings) {

@@ -7,10 +7,12 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Await;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("not-quick")
 final class VpcNetworksTest {
     @Test
     @Timeout(60)

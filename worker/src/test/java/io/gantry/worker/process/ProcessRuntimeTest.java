@@ -29,9 +29,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("not-quick")
 final class ProcessRuntimeTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("not-quick")
 final class DirectoryBackupsTest {
     private static final String REGION = "123456789012/us-east-1/";
     private static final String LISTING = "find . -printf '%p %y %m %U:%G %l\\n' | sort; cat d/*";

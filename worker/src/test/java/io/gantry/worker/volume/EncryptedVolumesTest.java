@@ -25,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of an encrypted volume, on dm-crypt if this machine has it. */
+@Tag("not-quick")
 class EncryptedVolumesTest {
     private static final VolumeKey KEY = new VolumeKey("vol-1", 1);
     private static final VolumePassphrase PASSPHRASE = new VolumePassphrase("c0ffee".repeat(10));

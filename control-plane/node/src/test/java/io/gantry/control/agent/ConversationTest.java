@@ -7,6 +7,7 @@ import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The life of a task, told by the agent that runs it. */
+@Tag("not-quick")
 class ConversationTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 

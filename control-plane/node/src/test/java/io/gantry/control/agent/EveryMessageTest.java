@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -20,6 +21,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
 
 /** Nothing that an agent has been heard to say is refused, or complained about in the log. */
 @Isolated("The log is that of the whole process.")
+@Tag("not-quick")
 class EveryMessageTest {
     private static ControlNode node;
     private static RecordedAgent agent;

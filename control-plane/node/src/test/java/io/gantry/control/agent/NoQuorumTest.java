@@ -6,11 +6,13 @@ import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Agents try again for an hour if they are told that it is the server's fault; else they end. */
+@Tag("not-quick")
 class NoQuorumTest {
     @ParameterizedTest
     @EnumSource(Auth.class)

@@ -8,12 +8,14 @@ import java.net.http.WebSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ecs.model.Task;
 import tools.jackson.databind.JsonNode;
 
 /** What an agent is told when it comes back, and how it is sent away for good. */
+@Tag("not-quick")
 class ReconnectTest {
     private static ControlNode node;
 

@@ -11,12 +11,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An agent ends itself unless its registration is answered in the way that it expects. */
+@Tag("not-quick")
 class RegistrationTest {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static ControlNode node;

@@ -12,10 +12,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership moves because somebody wants it to: no client of any node may see a failure. */
+@Tag("not-quick")
 class StepDownTest {
     private static final int CLIENTS = 4;
     private static final int MORE = 25;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * A definition with everything that containers can have, on its way from the operator's file to the agent. It is
  * described as it was written, and the agent is told all of it.
  */
+@Tag("not-quick")
 class WholeDefinitionTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent is understood because its signature is right, and not because nobody looks. */
+@Tag("not-quick")
 class WrongKeyTest {
     private static final Signing RIGHT = new AgentSigning(ControlNode.ACCESS_KEY, ControlNode.SECRET);
     private static final Signing WRONG = new AgentSigning(ControlNode.ACCESS_KEY, "another");

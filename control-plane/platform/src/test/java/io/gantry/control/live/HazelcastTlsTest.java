@@ -41,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("not-quick")
 class HazelcastTlsTest {
     private static final String HOST = "127.0.0.1";
     private static final WorkerId WORKER = WorkerId.parse("0123456789abcdef0123456789abcdef");

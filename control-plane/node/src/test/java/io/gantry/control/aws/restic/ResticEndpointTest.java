@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ecs.EcsClient;
 
+@Tag("not-quick")
 class ResticEndpointTest {
     private static final AccountRegion REGION = new AccountRegion("eu-west-1", TestNode.ACCOUNT);
 

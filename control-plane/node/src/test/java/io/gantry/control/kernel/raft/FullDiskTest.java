@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
         matches = "root",
         disabledReason = "only root can mount a small file system")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("not-quick")
 class FullDiskTest {
     private static final int MIB = 1 << 20;
     private static final int DISK_MIB = 24;

@@ -11,6 +11,7 @@ import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 @Isolated
+@Tag("not-quick")
 class HungDiskTest {
     @TempDir
     Path directory;

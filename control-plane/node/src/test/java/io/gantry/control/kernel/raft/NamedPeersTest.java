@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.ratis.util.NetUtils.StaticResolution;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members with host names and the same port, as in containers. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("not-quick")
 class NamedPeersTest {
     /** The JVM rejects this host without a DNS query. */
     private static final String UNRESOLVABLE = "[";

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Stops this whole process for longer than the election timeout, as a hypervisor may. */
 @Isolated
+@Tag("not-quick")
 class PausedProcessTest {
     @TempDir
     Path directory;

@@ -20,6 +20,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.util.DataQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Changes of members after the leader has failed to send its log or snapshot. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("not-quick")
 class ReplicationFailureTest {
     @TempDir
     Path directory;

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.slf4j.Marker;
  * of rounds: {@code -Dgantry.rounds=500}.
  */
 @Isolated
+@Tag("not-quick")
 class StalledThreadsTest {
     private static final AtomicInteger ROUNDS = new AtomicInteger();
 

@@ -10,12 +10,14 @@ import io.gantry.control.kernel.raft.RandomCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("not-quick")
 class SnapshotTakerTest {
     private static final int MANY = 1_000_000;
     private static final Duration LONG = Duration.ofDays(1);
