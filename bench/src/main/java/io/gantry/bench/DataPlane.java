@@ -10,7 +10,7 @@ import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.network.BalancerFronts;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ final class DataPlane {
                 List.of(group));
         var node = new BalancerNode(
                 "node", address, List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)), List.of("node"), config);
-        process.desire(++sequence, List.of(new WiredNode(node, "/proc/self/ns/net", null)));
+        process.desire(++sequence, List.of(new WiredBalancerNode(node, "/proc/self/ns/net", null)));
         return config;
     }
 

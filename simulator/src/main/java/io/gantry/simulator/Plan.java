@@ -3,7 +3,7 @@ package io.gantry.simulator;
 import io.gantry.simulator.fault.Fault;
 import io.gantry.simulator.fault.FaultKind;
 import io.gantry.simulator.log.LogNode;
-import io.gantry.simulator.time.Rhythm;
+import io.gantry.simulator.time.BusyPeriods;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public record Plan(
         int nodes,
         int workers,
         int users,
-        Duration thinking,
+        Duration thinkTime,
         Duration length,
         LogNode.Limits log,
         List<Fault> faults) {
@@ -49,7 +49,7 @@ public record Plan(
     public record Shape(Scenario scenario, int nodes, int workers, int users, Duration length, double faultsPerMinute) {
 
         /** Five minutes with any kind of fault. */
-        public static final Shape USUAL = new Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(5), 2);
+        public static final Shape DEFAULT = new Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(5), 2);
     }
 
     /** Derives a plan from a seed. */
@@ -85,7 +85,7 @@ public record Plan(
         long at = QUIET_MILLIS;
         while (!kinds.isEmpty() && shape.faultsPerMinute() > 0) {
             at += (long) (random.nextDouble() * 120_000 / shape.faultsPerMinute());
-            at = Rhythm.nextBusyNanos(at * 1_000_000) / 1_000_000;
+            at = BusyPeriods.nextBusyNanos(at * 1_000_000) / 1_000_000;
             if (at >= length) {
                 break;
             }
@@ -109,11 +109,11 @@ public record Plan(
 
     /** The same run with other faults. */
     public Plan with(List<Fault> others) {
-        return new Plan(seed, nodes, workers, users, thinking, length, log, others);
+        return new Plan(seed, nodes, workers, users, thinkTime, length, log, others);
     }
 
     /** The same run with fewer users or a shorter length. */
     Plan with(int fewerUsers, Duration shorter) {
-        return new Plan(seed, nodes, workers, fewerUsers, thinking, shorter, log, faults);
+        return new Plan(seed, nodes, workers, fewerUsers, thinkTime, shorter, log, faults);
     }
 }

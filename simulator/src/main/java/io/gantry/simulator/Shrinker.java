@@ -31,15 +31,15 @@ public final class Shrinker {
     }
 
     /** A plan and its outcome. */
-    public record Found(Plan plan, Outcome outcome) {}
+    public record RunResult(Plan plan, Outcome outcome) {}
 
     /**
      * The smallest failing run found within {@code maxRuns} simulations.
      *
      * @param failed a run that failed
      */
-    public Found shrink(Found failed, int maxRuns) {
-        Found best = withoutTheRest(failed);
+    public RunResult shrink(RunResult failed, int maxRuns) {
+        RunResult best = withoutLaterFaults(failed);
         boolean smaller = true;
         while (smaller && runs < maxRuns) {
             smaller = false;
@@ -47,9 +47,9 @@ public final class Shrinker {
                 if (runs >= maxRuns) {
                     break;
                 }
-                Found found = tried(next);
+                RunResult found = simulate(next);
                 if (!found.outcome().isGood()) {
-                    best = withoutTheRest(found);
+                    best = withoutLaterFaults(found);
                     smaller = true;
                     progress.accept(summary(best));
                     break;
@@ -59,7 +59,7 @@ public final class Shrinker {
         return best;
     }
 
-    private static String summary(Found found) {
+    private static String summary(RunResult found) {
         return "%d users, %d faults, fails after %d s"
                 .formatted(
                         found.plan().users(),
@@ -67,18 +67,18 @@ public final class Shrinker {
                         found.outcome().simulated().toSeconds());
     }
 
-    private Found tried(Plan plan) {
+    private RunResult simulate(Plan plan) {
         runs++;
-        return new Found(plan, simulation.apply(plan));
+        return new RunResult(plan, simulation.apply(plan));
     }
 
     /** Drops the faults that begin after the failure. */
-    private static Found withoutTheRest(Found found) {
+    private static RunResult withoutLaterFaults(RunResult found) {
         long end = found.outcome().simulated().toMillis();
         List<Fault> before = found.plan().faults().stream()
                 .filter(fault -> fault.atMillis() < end)
                 .toList();
-        return new Found(found.plan().with(before), found.outcome());
+        return new RunResult(found.plan().with(before), found.outcome());
     }
 
     /** Candidates without half of the faults, then without ever smaller parts; then with fewer users and less time. */

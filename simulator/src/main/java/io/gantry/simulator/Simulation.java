@@ -9,16 +9,16 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.Checks;
-import io.gantry.simulator.check.EverythingIsWell;
+import io.gantry.simulator.check.ConvergenceCheck;
 import io.gantry.simulator.check.PromisesAreKept;
 import io.gantry.simulator.check.TasksOutliveOutages;
-import io.gantry.simulator.fault.Troublemaker;
+import io.gantry.simulator.fault.FaultInjector;
 import io.gantry.simulator.load.Users;
 import io.gantry.simulator.node.ControlNode;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
-import io.gantry.simulator.rule.Broken;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.rule.InvariantViolation;
+import io.gantry.simulator.time.EventQueue;
 import io.gantry.worker.core.ContainerKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,18 +40,18 @@ public final class Simulation {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** More events in one simulated second indicate a livelock. */
-    private static final int MOST_PER_SECOND = 1_000_000;
+    private static final int MAX_EVENTS_PER_SECOND = 1_000_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
 
     private final Plan plan;
-    private final Consumer<String> diary;
+    private final Consumer<String> trace;
     private final World world;
     private final Checks checks;
     private final PromisesAreKept promises = new PromisesAreKept();
     private final AnswersAgree answers;
-    private final CRC32C print = new CRC32C();
+    private final CRC32C checksum = new CRC32C();
     private final Users users;
     private @Nullable Throwable failure;
 
@@ -67,14 +67,17 @@ public final class Simulation {
     /** Prepares a run with the given policy. */
     public Simulation(Plan plan, Policy policy, Consumer<String> trace) {
         this.plan = plan;
-        this.diary = trace;
+        this.trace = trace;
         var random = new SplittableRandom(plan.seed());
-        this.world = new World(random.split(), plan.nodes(), plan.log(), new Onlooker());
-        this.answers = new AnswersAgree(world.agenda()::nowNanos);
+        this.world = new World(random.split(), plan.nodes(), plan.log(), new CheckingObserver());
+        this.answers = new AnswersAgree(world.eventQueue()::nowNanos);
         // One run in five has the setting "fencing: all".
         world.configure(policy.withSelectiveFencing(plan.seed() % 5 != 0));
         this.checks = new Checks(List.of(
-                new Story(world, this::note), promises, answers, new TasksOutliveOutages(world, plan.faults())));
+                new TraceWriter(world, this::writeTrace),
+                promises,
+                answers,
+                new TasksOutliveOutages(world, plan.faults())));
         for (int i = 0; i < plan.workers(); i++) {
             int size = 1 << random.nextInt(3);
             world.add(new WorkerMachine.Kind(
@@ -88,11 +91,11 @@ public final class Simulation {
                             FargatePool.ATTRIBUTE,
                             "containers")));
         }
-        this.users =
-                new Users(world, CLUSTER, plan.users(), plan.thinking(), random.split(), promises, answers, this::note);
+        this.users = new Users(
+                world, CLUSTER, plan.users(), plan.thinkTime(), random.split(), promises, answers, this::writeTrace);
     }
 
-    private final class Onlooker implements World.Observer {
+    private final class CheckingObserver implements World.Observer {
 
         @Override
         public void applied(String node, List<Command> commands, Applied done) {
@@ -112,46 +115,46 @@ public final class Simulation {
         }
 
         @Override
-        public void toldToStop(String task) {
+        public void stopRequested(String task) {
             try {
-                checks.toldToStop(task);
-            } catch (Broken thrown) {
+                checks.stopRequested(task);
+            } catch (InvariantViolation thrown) {
                 bug(thrown);
             }
         }
     }
 
-    private void note(String line) {
-        Agenda eventQueue = world.agenda();
+    private void writeTrace(String line) {
+        EventQueue eventQueue = world.eventQueue();
         String text = "%12.6f %s".formatted(eventQueue.nowNanos() / 1e9, line);
-        print.update(text.getBytes(StandardCharsets.UTF_8));
-        diary.accept(text);
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        trace.accept(text);
     }
 
     /** Runs to the end, or to the first failure. */
     public Outcome run() {
         try {
             begin();
-            live(plan.healedAfter().toNanos());
+            runUntil(plan.healedAfter().toNanos());
             users.end();
-            new Troublemaker(world, this::note).mendAll();
-            note("all faults are healed");
-            settle();
+            new FaultInjector(world, this::writeTrace).healAll();
+            writeTrace("all faults are healed");
+            awaitConvergence();
         } catch (RuntimeException | AssertionError thrown) {
             failure = failure == null ? thrown : failure;
         }
-        Agenda eventQueue = world.agenda();
+        EventQueue eventQueue = world.eventQueue();
         long commands = commands();
         if (failure != null) {
-            note("failed: " + failure.getMessage());
+            writeTrace("failed: " + failure.getMessage());
         }
-        print.update(HexFormat.of().toHexDigits(eventQueue.happened()).getBytes(StandardCharsets.UTF_8));
+        checksum.update(HexFormat.of().toHexDigits(eventQueue.executed()).getBytes(StandardCharsets.UTF_8));
         return new Outcome(
                 failure,
                 Duration.ofNanos(eventQueue.nowNanos()),
-                eventQueue.happened(),
+                eventQueue.executed(),
                 commands,
-                HexFormat.of().toHexDigits((int) print.getValue()));
+                HexFormat.of().toHexDigits((int) checksum.getValue()));
     }
 
     private long commands() {
@@ -164,42 +167,42 @@ public final class Simulation {
     private void begin() {
         world.nodes().forEach(ControlNode::start);
         for (WorkerMachine machine : world.workers()) {
-            world.agenda().after(Duration.ofSeconds(2).toNanos(), machine::start);
+            world.eventQueue().after(Duration.ofSeconds(2).toNanos(), machine::start);
         }
-        var injector = new Troublemaker(world, this::note);
-        plan.faults().forEach(injector::plan);
-        world.agenda().after(Duration.ofSeconds(10).toNanos(), users::begin);
+        var injector = new FaultInjector(world, this::writeTrace);
+        plan.faults().forEach(injector::schedule);
+        world.eventQueue().after(Duration.ofSeconds(10).toNanos(), users::begin);
     }
 
-    private void live(long endNanos) {
-        Agenda eventQueue = world.agenda();
-        long nextCheck = eventQueue.happened() + MOST_PER_SECOND;
+    private void runUntil(long endNanos) {
+        EventQueue eventQueue = world.eventQueue();
+        long nextCheck = eventQueue.executed() + MAX_EVENTS_PER_SECOND;
         long begun = eventQueue.nowNanos();
         while (failure == null && eventQueue.next(endNanos)) {
-            if (eventQueue.happened() == nextCheck) {
+            if (eventQueue.executed() == nextCheck) {
                 if (eventQueue.nowNanos() - begun < SECOND_NANOS) {
                     throw new IllegalStateException("what happens leaves no time to pass");
                 }
-                nextCheck += MOST_PER_SECOND;
+                nextCheck += MAX_EVENTS_PER_SECOND;
                 begun = eventQueue.nowNanos();
             }
         }
     }
 
     /** Waits for convergence; a problem that outlasts the timeout fails the run. */
-    private void settle() {
-        var convergence = new EverythingIsWell();
-        long end = world.agenda().nowNanos() + PATIENCE.toNanos();
+    private void awaitConvergence() {
+        var convergence = new ConvergenceCheck();
+        long end = world.eventQueue().nowNanos() + CONVERGENCE_TIMEOUT.toNanos();
         long limit;
         do {
-            live(world.agenda().nowNanos() + LOOK.toNanos());
-            convergence.look(world);
+            runUntil(world.eventQueue().nowNanos() + SAMPLE_INTERVAL.toNanos());
+            convergence.sample(world);
             // A service that starts one task at a time gets twice as long, while it progresses.
-            limit = convergence.isChanging() ? end + PATIENCE.toNanos() : end;
-        } while (failure == null && world.agenda().nowNanos() < limit && !convergence.isSo());
+            limit = convergence.isChanging() ? end + CONVERGENCE_TIMEOUT.toNanos() : end;
+        } while (failure == null && world.eventQueue().nowNanos() < limit && !convergence.hasConverged());
         if (failure == null) {
             convergence.check(world);
-            checks.settled(world);
+            checks.converged(world);
         }
     }
 

@@ -2,7 +2,7 @@ package io.gantry.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.simulator.Shrinker.Found;
+import io.gantry.simulator.Shrinker.RunResult;
 import io.gantry.simulator.fault.Fault;
 import io.gantry.simulator.fault.FaultKind;
 import java.time.Duration;
@@ -47,13 +47,13 @@ class ShrinkerTest {
         return base.with(faults);
     }
 
-    private Found shrink(int maxRuns) {
-        return new Shrinker(ShrinkerTest::run, progress::add).shrink(new Found(plan(), run(plan())), maxRuns);
+    private RunResult shrink(int maxRuns) {
+        return new Shrinker(ShrinkerTest::run, progress::add).shrink(new RunResult(plan(), run(plan())), maxRuns);
     }
 
     @Test
     void onlyWhatMattersIsLeft() {
-        Found smallest = shrink(200);
+        RunResult smallest = shrink(200);
         assertThat(smallest.plan().faults())
                 .extracting(Fault::kind)
                 .containsExactly(FaultKind.NODE_CLOCK_WRONG, FaultKind.ZONE_LOST);

@@ -14,7 +14,7 @@ class SimulationTest {
     private static final int SEEDS =
             Integer.getInteger("gantry.seeds", Long.getLong("gantry.seed") == null ? 20 : 2_000);
 
-    private static List<String> told(long seed) {
+    private static List<String> traceOf(long seed) {
         var shape = new Plan.Shape(Scenario.ALL, 3, 0, 0, Duration.ofMinutes(2), 6);
         var lines = new ArrayList<String>();
         lines.add(new Simulation(Plan.of(seed, shape), lines::add).run().toString());
@@ -23,8 +23,8 @@ class SimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {3, 4})
-    void aSeedAlwaysTellsTheSame(long seed) {
-        assertThat(told(seed)).hasSizeGreaterThan(100).isEqualTo(told(seed));
+    void aSeedAlwaysGivesTheSameTrace(long seed) {
+        assertThat(traceOf(seed)).hasSizeGreaterThan(100).isEqualTo(traceOf(seed));
     }
 
     /**
@@ -34,13 +34,13 @@ class SimulationTest {
     @Test
     @Tag("default")
     @Tag("simulation")
-    void allIsWellInTheEnd() throws InterruptedException {
+    void everyRunConverges() throws InterruptedException {
         long first = Long.getLong("gantry.seed", 1);
         long last = first + SEEDS - 1;
         System.out.printf("gantry simulate --seeds %d..%d --minutes 1 --faults 6%n", first, last);
         var shape = new Plan.Shape(Scenario.ALL, 0, 0, 0, Duration.ofMinutes(1), 6);
         var bad = new ArrayList<String>();
-        new Series(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
+        new SeedRunner(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
             if (!found.outcome().isGood()) {
                 bad.add("seed %d: %s".formatted(found.plan().seed(), found.outcome()));
             }

@@ -103,7 +103,7 @@ final class LeasedStarts {
         for (AgentAction.Start order : waiting) {
             LocalTask task = state.tasks().get(order.key().taskArn());
             if (task == null || task.stopWanted()) {
-                events.accept(new AgentEvent.CalledOff(order.key(), AgentEvent.Stage.START));
+                events.accept(new AgentEvent.Cancelled(order.key(), AgentEvent.Stage.START));
             } else {
                 begin(order, task);
             }

@@ -44,7 +44,7 @@ final class TaskDriver implements WorkerTasks {
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
     /** The largest number of events in one write to the journal. */
-    private static final int BATCH = 128;
+    private static final int MAX_BATCH_EVENTS = 128;
 
     private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration LEASE_INTERVAL = Duration.ofMillis(500);
@@ -56,19 +56,19 @@ final class TaskDriver implements WorkerTasks {
     private final Clock clock;
     private final Timers timers;
     private final Executor blocking;
-    private final SteadyTime time;
+    private final ClockJumpDetector clockJumps;
     private final @Nullable Fence fence;
     private final @Nullable LeasedStarts starts;
     private final Telemetry telemetry = new Telemetry();
     private Consumer<TaskReport> reports = _ -> {};
-    private Consumer<String> unwell = _ -> {};
+    private Consumer<String> healthListener = _ -> {};
     private Consumer<GantryStreamMessage> streams = _ -> {};
     private Consumer<GantryNetworkMessage> networks = _ -> {};
     private Consumer<GantryVolumeMessage> volumes = _ -> {};
     private final Queue<AgentEvent> posted = new ConcurrentLinkedQueue<>();
 
     /** Events that a full disk has kept out of the journal. They are applied before later ones. */
-    private final List<AgentEvent> unremembered = new ArrayList<>();
+    private final List<AgentEvent> unjournaled = new ArrayList<>();
 
     private boolean retrying;
     private Timers.@Nullable Timer wake;
@@ -97,7 +97,7 @@ final class TaskDriver implements WorkerTasks {
         this.clock = clock;
         this.timers = timers;
         this.blocking = blocking;
-        time = new SteadyTime(clock);
+        clockJumps = new ClockJumpDetector(clock);
         this.fence = fence;
         starts = fence == null ? null : new LeasedStarts(fence, runtime, this::post);
         state = journal.state();
@@ -106,7 +106,7 @@ final class TaskDriver implements WorkerTasks {
     /** Where reports go, and the names of tasks whose health has changed; set before the first event. */
     void reportTo(Consumer<TaskReport> newReports, Consumer<String> healthChanged) {
         reports = newReports;
-        unwell = healthChanged;
+        healthListener = healthChanged;
     }
 
     /** Where orders for streams go; set before the first event. */
@@ -139,20 +139,20 @@ final class TaskDriver implements WorkerTasks {
         List<AgentEvent> batch = new ArrayList<>();
         for (AgentEvent next = posted.poll(); next != null; next = posted.poll()) {
             batch.add(next);
-            if (batch.size() == BATCH) {
+            if (batch.size() == MAX_BATCH_EVENTS) {
                 break;
             }
         }
-        takeUntilRemembered(batch);
+        takeUntilJournaled(batch);
     }
 
     /** Retries while the disk is full, as the runtime reports each event only once. */
-    private void takeUntilRemembered(List<AgentEvent> events) {
+    private void takeUntilJournaled(List<AgentEvent> events) {
         try {
             take(events);
         } catch (JournalException failure) {
             log.atError().setCause(failure).log("cannot remember, trying again");
-            events.stream().filter(event -> !(event instanceof AgentEvent.Tick)).forEach(unremembered::add);
+            events.stream().filter(event -> !(event instanceof AgentEvent.Tick)).forEach(unjournaled::add);
             if (!retrying) {
                 retrying = true;
                 timers.after(DISK_RETRY, this::retry);
@@ -162,7 +162,7 @@ final class TaskDriver implements WorkerTasks {
 
     private void retry() {
         retrying = false;
-        takeUntilRemembered(List.of());
+        takeUntilJournaled(List.of());
     }
 
     /** Takes nothing more; what happens from now on is found at the next start. */
@@ -175,13 +175,13 @@ final class TaskDriver implements WorkerTasks {
 
     /** Applies events in order, and executes their actions once the new state is journaled. */
     void take(List<AgentEvent> latest) {
-        List<AgentEvent> events = new ArrayList<>(unremembered);
+        List<AgentEvent> events = new ArrayList<>(unjournaled);
         events.addAll(latest);
         if (stopped || events.isEmpty()) {
             return;
         }
         List<AgentEvent> all = new ArrayList<>();
-        long jump = time.jumpMillis();
+        long jump = clockJumps.jumpMillis();
         if (jump != 0) {
             log.atWarn().addKeyValue("by_millis", jump).log("the machine's clock was set");
             all.add(new AgentEvent.ClockJumped(jump));
@@ -200,16 +200,16 @@ final class TaskDriver implements WorkerTasks {
             actions.addAll(step.actions());
         }
         // Skips the slow disk write, which would delay the container's start.
-        if (!all.stream().allMatch(AgentEvent::isToldAgain)) {
+        if (!all.stream().allMatch(AgentEvent::isRecoverableFromRuntime)) {
             journal.save(next);
         }
-        unremembered.clear();
+        unjournaled.clear();
         state = next;
         if (jump != 0) {
-            time.accept();
+            clockJumps.reset();
         }
         events.forEach(TaskDriver::log);
-        actions.forEach(this::carryOut);
+        actions.forEach(this::execute);
         LeasedStarts leased = starts;
         if (leased != null) {
             events.forEach(event -> cover(leased, event));
@@ -245,7 +245,7 @@ final class TaskDriver implements WorkerTasks {
         timers.after(LEASE_INTERVAL, this::watchLease);
         current.watch();
         if (isOverdue()) {
-            takeUntilRemembered(List.of(new AgentEvent.Tick()));
+            takeUntilJournaled(List.of(new AgentEvent.Tick()));
         }
     }
 
@@ -291,12 +291,12 @@ final class TaskDriver implements WorkerTasks {
                 ? null
                 : timers.after(
                         Duration.ofMillis(Math.max(1, millis - clock.nowMillis())),
-                        () -> takeUntilRemembered(List.of(new AgentEvent.Tick())));
+                        () -> takeUntilJournaled(List.of(new AgentEvent.Tick())));
     }
 
     /** Checks the clock periodically, so that a jump is detected soon. */
     void watchClock() {
-        takeUntilRemembered(List.of(new AgentEvent.Tick()));
+        takeUntilJournaled(List.of(new AgentEvent.Tick()));
         if (!stopped) {
             timers.after(CLOCK_INTERVAL, this::watchClock);
         }
@@ -337,7 +337,7 @@ final class TaskDriver implements WorkerTasks {
             case AgentEvent.Pulled _,
                     AgentEvent.Created _,
                     AgentEvent.Started _,
-                    AgentEvent.CalledOff _,
+                    AgentEvent.Cancelled _,
                     AgentEvent.HealthChanged _,
                     AgentEvent.ReportAcknowledged _,
                     AgentEvent.Tick _,
@@ -347,19 +347,19 @@ final class TaskDriver implements WorkerTasks {
         }
     }
 
-    private void carryOut(AgentAction action) {
+    private void execute(AgentAction action) {
         switch (action) {
             case AgentAction.Pull pull -> runtime.pull(pull);
             case AgentAction.Create create -> runtime.create(create);
             case AgentAction.Start start -> start(start);
-            case AgentAction.CallOff callOff -> runtime.callOff(callOff);
+            case AgentAction.Cancel callOff -> runtime.cancel(callOff);
             case AgentAction.Stop stop -> runtime.stop(stop);
             case AgentAction.RemoveTask remove -> runtime.remove(remove);
             case AgentAction.RemoveStray stray -> {
                 log.atWarn().addKeyValue("container", stray.key()).log("unknown, removed");
                 runtime.removeStray(stray);
             }
-            case AgentAction.TellHealth(var taskArn) -> unwell.accept(taskArn);
+            case AgentAction.PublishHealth(var taskArn) -> healthListener.accept(taskArn);
             case AgentAction.Report(var report) -> reports.accept(report);
             case AgentAction.Release release -> {
                 if (starts != null) {

@@ -21,8 +21,8 @@ import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.dataplane.BalancerHost;
 import io.gantry.worker.docker.DockerRuntime;
 import io.gantry.worker.docker.DockerSettings;
+import io.gantry.worker.docker.connection.ContainerEngineDetector;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.UsualEngine;
 import io.gantry.worker.efs.SharedDirectoryMonitor;
 import io.gantry.worker.endpoints.CredentialStore;
 import io.gantry.worker.endpoints.EndpointParts;
@@ -119,7 +119,7 @@ public final class WorkerAgent implements AutoCloseable {
     private final @Nullable EndpointServer endpoints;
     private final Volumes volumes;
     private final LongAdder droppedLogEvents = new LongAdder();
-    private volatile boolean usesEngine;
+    private volatile boolean usesContainerEngine;
     private final List<Path> watchedDirectories = new ArrayList<>();
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
@@ -236,7 +236,7 @@ public final class WorkerAgent implements AutoCloseable {
         Fence fence = guard == null ? null : new FileFence(fenced, BootTime.ofMachine(), guard);
         RequestSigner signer = new KeySigner(accessKey(), config.region());
         WorkerLogic tasks = new WorkerLogic(
-                new WorkerLogic.Surroundings(
+                new WorkerLogic.Collaborators(
                         journal,
                         containers,
                         transport,
@@ -246,7 +246,7 @@ public final class WorkerAgent implements AutoCloseable {
                         new SecureRandom(),
                         Thread::startVirtualThread,
                         fence),
-                AgentSettings.usual()
+                AgentSettings.defaults()
                         .with(config.stopTimeout(), config.cleanupWait())
                         .forbidding(config.forbidden()),
                 sessionSettings(containers, fence != null),
@@ -263,9 +263,13 @@ public final class WorkerAgent implements AutoCloseable {
             balancers.restore(journal.state().runningInVpcs());
         }
         checks = new WorkerChecks(
-                config, nodes, tasks, networks, usesEngine ? journal.identity().agentId() : null);
+                config,
+                nodes,
+                tasks,
+                networks,
+                usesContainerEngine ? journal.identity().agentId() : null);
         tasks.begin(found);
-        new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
+        new PeriodicCleanup(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
         log.atInfo()
                 .addKeyValue("engine", containers.version())
                 .addKeyValue("cluster", config.cluster())
@@ -348,14 +352,14 @@ public final class WorkerAgent implements AutoCloseable {
         boolean engine = switch (config.engine()) {
             case DOCKER -> true;
             case PROCESS -> false;
-            case AUTO -> UsualEngine.isLikely() && DockerConnection.available();
+            case AUTO -> ContainerEngineDetector.isLikely() && DockerConnection.available();
         };
         if (!engine && !config.forbidden().isEmpty()) {
             throw new IllegalStateException(
                     "this worker %s, which needs Docker or Podman: the process engine does not isolate tasks"
                             .formatted(Collections.min(config.forbidden()).prohibition()));
         }
-        usesEngine = engine;
+        usesContainerEngine = engine;
         if (!engine) {
             return new ProcessRuntime(config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
         }
@@ -380,7 +384,7 @@ public final class WorkerAgent implements AutoCloseable {
 
     private SessionSettings sessionSettings(ContainerRuntime containers, boolean leased) {
         Map<String, String> attributes = new TreeMap<>(Machine.attributes());
-        attributes.put(FARGATE_POOL, usesEngine ? "containers" : "processes");
+        attributes.put(FARGATE_POOL, usesContainerEngine ? "containers" : "processes");
         attributes.put(
                 AcsMessage.GantryVolumeMessage.CAPACITY,
                 Long.toString(config.volumes().capacityGib()));
@@ -389,7 +393,7 @@ public final class WorkerAgent implements AutoCloseable {
         List<String> capabilities = new ArrayList<>(Machine.capabilities());
         capabilities.addAll(containers.capabilities());
         capabilities.addAll(Lookups.capabilities());
-        capabilities.addAll(Volumes.capabilities(usesEngine));
+        capabilities.addAll(Volumes.capabilities(usesContainerEngine));
         capabilities.add(GantryStreamMessage.CAPABILITY);
         capabilities.add(AwsEndpoints.CAPABILITY);
         if (containers.streams().calls() != null) {
@@ -408,7 +412,7 @@ public final class WorkerAgent implements AutoCloseable {
         if (networks != null) {
             attributes.putAll(networks.attributes());
             capabilities.add("ecs.capability.task-eni");
-            if (usesEngine && networks.isEnforced()) {
+            if (usesContainerEngine && networks.isEnforced()) {
                 capabilities.add(ServiceConnectNamespace.BRIDGE_CAPABILITY);
             }
         }
@@ -421,7 +425,7 @@ public final class WorkerAgent implements AutoCloseable {
                 attributes,
                 VERSION,
                 containers.version(),
-                containers.handsOutGpus() ? config.gpus() : List.of());
+                containers.supportsGpus() ? config.gpus() : List.of());
     }
 
     /** The name the control plane gave this worker; null until it did. */

@@ -4,10 +4,10 @@ import io.gantry.common.doctor.Finding;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.LocalTask;
-import io.gantry.worker.docker.EngineChecks;
+import io.gantry.worker.docker.ContainerEngineChecks;
 import io.gantry.worker.doctor.CheckRounds;
 import io.gantry.worker.doctor.HostChecks;
-import io.gantry.worker.doctor.HostChecks.EngineUse;
+import io.gantry.worker.doctor.HostChecks.ContainerEngineUse;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.session.KnownNodes;
 import java.net.URI;
@@ -37,7 +37,7 @@ public final class WorkerChecks implements AutoCloseable {
             WorkerLogic logic,
             @Nullable VpcNetworks networks,
             @Nullable String agentId) {
-        EngineUse engine = agentId == null ? EngineUse.NONE : EngineUse.REQUIRED;
+        ContainerEngineUse engine = agentId == null ? ContainerEngineUse.NONE : ContainerEngineUse.REQUIRED;
         Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
         var parts = new CheckRounds.Parts(
                 () -> cheapFindings(checks.get(), networks),
@@ -59,14 +59,14 @@ public final class WorkerChecks implements AutoCloseable {
         return checks(
                 config,
                 switch (config.engine()) {
-                    case AUTO -> EngineUse.OPTIONAL;
-                    case DOCKER -> EngineUse.REQUIRED;
-                    case PROCESS -> EngineUse.NONE;
+                    case AUTO -> ContainerEngineUse.OPTIONAL;
+                    case DOCKER -> ContainerEngineUse.REQUIRED;
+                    case PROCESS -> ContainerEngineUse.NONE;
                 },
                 WorkerAgent.knownNodes(config).current());
     }
 
-    private static HostChecks checks(WorkerConfig config, EngineUse engine, List<URI> nodes) {
+    private static HostChecks checks(WorkerConfig config, ContainerEngineUse engine, List<URI> nodes) {
         return new HostChecks(
                 config.network().mode(),
                 engine,
@@ -89,7 +89,7 @@ public final class WorkerChecks implements AutoCloseable {
                     .ifPresent(namespace -> found.put("awsvpc", namespace));
         }
         if (agentId != null && !running.isEmpty()) {
-            try (var engine = new EngineChecks()) {
+            try (var engine = new ContainerEngineChecks()) {
                 // A null value adds nothing.
                 found.computeIfAbsent("bridge", _ -> engine.bridgeNamespace(agentId));
                 running.stream()

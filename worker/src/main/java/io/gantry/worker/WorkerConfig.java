@@ -6,7 +6,7 @@ import io.gantry.common.http.CaBundle;
 import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
-import io.gantry.worker.docker.image.EngineAuth;
+import io.gantry.worker.docker.image.ContainerEngineAuth;
 import io.gantry.worker.docker.image.ImageSettings;
 import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.docker.image.RegistryMirror;
@@ -62,7 +62,7 @@ public record WorkerConfig(
         @Nullable AccessKey accessKey,
         Path credentialsFile,
         @Nullable Path caFile,
-        Engine engine,
+        ContainerEngine engine,
         Map<String, String> attributes,
         Resources resources,
         Set<HostPort> reservedPorts,
@@ -78,9 +78,9 @@ public record WorkerConfig(
         SharedDirectory efs,
         VolumeSettings volumes,
         @Nullable MetricsSettings metrics) {
-    private static final int LARGEST_PORT = 65_535;
-    private static final int MOST_PULLS = 100;
-    private static final int MOST_ATTEMPTS = 100;
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_PULLS = 100;
+    private static final int MAX_PULL_ATTEMPTS = 100;
     private static final String PREFIX = "GANTRY_";
     private static final List<String> NAMES = List.of(
             "ENDPOINTS",
@@ -150,7 +150,7 @@ public record WorkerConfig(
     }
 
     /** The choice of container runtime. */
-    public enum Engine {
+    public enum ContainerEngine {
         /** Docker or Podman if one answers, processes otherwise. */
         AUTO,
         DOCKER,
@@ -195,7 +195,7 @@ public record WorkerConfig(
                 accessKey(settings),
                 settings.path("CREDENTIALS_FILE", data.resolve("credentials")),
                 CaBundle.file(settings),
-                settings.choice("ENGINE", Engine.class, Engine.AUTO),
+                settings.choice("ENGINE", ContainerEngine.class, ContainerEngine.AUTO),
                 attributes(settings, region, metrics),
                 resources(settings),
                 new HashSet<>(settings.list("RESERVED_PORTS", WorkerConfig::port)),
@@ -203,8 +203,8 @@ public record WorkerConfig(
                 settings.duration("STOP_TIMEOUT", Duration.ofSeconds(30)),
                 settings.duration("CLEANUP_WAIT", Duration.ofHours(3)),
                 new EndpointSettings(
-                        settings.integer("METADATA_PORT", 51_679, 0, LARGEST_PORT),
-                        settings.integer("INTROSPECTION_PORT", 51_678, 0, LARGEST_PORT),
+                        settings.integer("METADATA_PORT", 51_679, 0, MAX_PORT),
+                        settings.integer("INTROSPECTION_PORT", 51_678, 0, MAX_PORT),
                         settings.flag("LINK_LOCAL_ENDPOINT", true),
                         settings.path("ENDPOINT_DIR", Path.of("/run/gantry/endpoints"))),
                 images(settings, data),
@@ -231,14 +231,14 @@ public record WorkerConfig(
     }
 
     private static ImageSettings images(Settings settings, Path data) {
-        ImageSettings defaults = ImageSettings.usual();
+        ImageSettings defaults = ImageSettings.defaults();
         return new ImageSettings(
                 data.resolve("images.json"),
                 engineAuth(settings),
                 settings.duration("IMAGE_PULL_INACTIVITY_TIMEOUT", defaults.inactivity()),
                 settings.duration("IMAGE_PULL_TIMEOUT", defaults.limit()),
-                settings.integer("IMAGE_PULLS", defaults.parallel(), 1, MOST_PULLS),
-                settings.integer("IMAGE_PULL_ATTEMPTS", defaults.attempts(), 1, MOST_ATTEMPTS),
+                settings.integer("IMAGE_PULLS", defaults.parallel(), 1, MAX_PULLS),
+                settings.integer("IMAGE_PULL_ATTEMPTS", defaults.attempts(), 1, MAX_PULL_ATTEMPTS),
                 defaults.firstPause(),
                 new ImageSettings.Cleanup(
                         settings.duration(
@@ -251,17 +251,18 @@ public record WorkerConfig(
                 settings.list("REGISTRY_MIRRORS", RegistryMirror::parse));
     }
 
-    private static EngineAuth engineAuth(Settings settings) {
-        EngineAuth.Type type = settings.choice("ENGINE_AUTH_TYPE", EngineAuth.Type.class, EngineAuth.Type.DOCKER);
+    private static ContainerEngineAuth engineAuth(Settings settings) {
+        ContainerEngineAuth.Type type =
+                settings.choice("ENGINE_AUTH_TYPE", ContainerEngineAuth.Type.class, ContainerEngineAuth.Type.DOCKER);
         String data = settings.raw("ENGINE_AUTH_DATA");
         if (data == null) {
-            return EngineAuth.NONE;
+            return ContainerEngineAuth.NONE;
         }
         try {
-            return EngineAuth.of(type, data);
+            return ContainerEngineAuth.of(type, data);
         } catch (IllegalArgumentException wrong) {
             settings.refuse("ENGINE_AUTH_DATA", String.valueOf(wrong.getMessage()));
-            return EngineAuth.NONE;
+            return ContainerEngineAuth.NONE;
         }
     }
 
@@ -365,7 +366,7 @@ public record WorkerConfig(
             throw new IllegalArgumentException("expected 8080 or 53/udp, not '" + text + "'");
         }
         HostPort port = HostPort.parse(text.contains("/") ? text : text + "/tcp");
-        if (port.number() < 1 || port.number() > LARGEST_PORT) {
+        if (port.number() < 1 || port.number() > MAX_PORT) {
             throw new IllegalArgumentException("port " + text + " is out of range");
         }
         return port;

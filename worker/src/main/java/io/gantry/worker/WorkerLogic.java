@@ -40,7 +40,7 @@ public final class WorkerLogic {
     private final TaskDriver tasks;
     private final ControlPlaneSession session;
     private final Timers loop;
-    private final Surroundings around;
+    private final Collaborators collaborators;
     private List<Path> directories = List.of();
 
     /**
@@ -50,7 +50,7 @@ public final class WorkerLogic {
      * @param blocking runs what may have to wait for the runtime
      * @param fence null if nothing can end containers whatever becomes of the worker
      */
-    public record Surroundings(
+    public record Collaborators(
             Journal journal,
             ContainerRuntime runtime,
             Transport transport,
@@ -63,8 +63,8 @@ public final class WorkerLogic {
 
     /** A worker that has not begun. */
     public WorkerLogic(
-            Surroundings collaborators, AgentSettings agent, SessionSettings settings, CredentialStore credentials) {
-        this.around = collaborators;
+            Collaborators collaborators, AgentSettings agent, SessionSettings settings, CredentialStore credentials) {
+        this.collaborators = collaborators;
         loop = collaborators.loop();
         tasks = new TaskDriver(
                 new Agent(agent),
@@ -88,8 +88,8 @@ public final class WorkerLogic {
     }
 
     private void probe(Consumer<@Nullable String> answer) {
-        var check = new ImpairmentCheck(around.runtime()::healthy, directories, DiskSpace::of);
-        around.blocking().execute(() -> {
+        var check = new ImpairmentCheck(collaborators.runtime()::healthy, directories, DiskSpace::of);
+        collaborators.blocking().execute(() -> {
             DiskSpace fullest = check.fullest();
             if (fullest != null) {
                 loop.run(() -> session.diskMeasured(fullest.bytes(), fullest.freeBytes()));

@@ -82,7 +82,7 @@ final class TaskDriverTest {
         Journal opened = Journal.open(place, "demo", new Random(1));
         journal = opened;
         driver = new TaskDriver(
-                new Agent(AgentSettings.usual()),
+                new Agent(AgentSettings.defaults()),
                 opened,
                 runtime(),
                 new CredentialStore(),
@@ -186,7 +186,7 @@ final class TaskDriverTest {
     void whatCouldNotBeRememberedGoesBeforeWhatCameLater() {
         var disk = new Filling(journal());
         var filled = new TaskDriver(
-                new Agent(AgentSettings.usual()),
+                new Agent(AgentSettings.defaults()),
                 disk,
                 runtime(),
                 new CredentialStore(),
@@ -261,7 +261,7 @@ final class TaskDriverTest {
 
     private TaskDriver leased(Fence fence) {
         var leased = new TaskDriver(
-                new Agent(AgentSettings.usual()),
+                new Agent(AgentSettings.defaults()),
                 journal(),
                 runtime(),
                 new CredentialStore(),

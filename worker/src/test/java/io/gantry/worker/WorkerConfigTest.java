@@ -25,7 +25,7 @@ final class WorkerConfigTest {
         assertThat(config.cluster()).isEqualTo("default");
         assertThat(config.endpoints()).hasSize(1);
         assertThat(config.resources().cpuUnits()).isPositive();
-        assertThat(config.engine()).isEqualTo(WorkerConfig.Engine.AUTO);
+        assertThat(config.engine()).isEqualTo(WorkerConfig.ContainerEngine.AUTO);
         assertThat(config.local())
                 .isEqualTo(new EndpointSettings(51_679, 51_678, true, Path.of("/run/gantry/endpoints")));
     }

@@ -76,7 +76,10 @@ final class MachineChecks {
     void checkUnjoined(HostFiles files) {
         subjects.add("a machine that has not joined");
         checkHost(new HostChecks(
-                NetworkSettings.Mode.AUTO, HostChecks.EngineUse.OPTIONAL, List.of(files.data(Kind.WORKER)), List.of()));
+                NetworkSettings.Mode.AUTO,
+                HostChecks.ContainerEngineUse.OPTIONAL,
+                List.of(files.data(Kind.WORKER)),
+                List.of()));
     }
 
     /** Its members share the machine and one disk. */
@@ -143,7 +146,7 @@ final class MachineChecks {
     private void checkHost(HostChecks host) {
         add(host.costly(), HostCheck.KERNEL, HostCheck.TOOLS);
         add(host.cheap(), HostCheck.DISK, HostCheck.FSYNC);
-        if (host.engine() != HostChecks.EngineUse.NONE) {
+        if (host.engine() != HostChecks.ContainerEngineUse.NONE) {
             add(List.of(), HostCheck.CGROUPS, HostCheck.ENGINE);
         }
         if (!host.registries().isEmpty()

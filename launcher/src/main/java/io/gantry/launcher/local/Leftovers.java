@@ -7,7 +7,7 @@ import io.gantry.launcher.text.Patience;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.docker.AccountNetworks;
-import io.gantry.worker.docker.connection.UsualEngine;
+import io.gantry.worker.docker.connection.ContainerEngineDetector;
 import io.gantry.worker.efs.EfsMounts;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
@@ -67,7 +67,7 @@ public final class Leftovers {
 
     /** Those of a worker that "gantry join" has set up. */
     public static Leftovers of(WorkerConfig config) {
-        boolean containers = config.engine() != WorkerConfig.Engine.PROCESS && ContainerEngine.answers();
+        boolean containers = config.engine() != WorkerConfig.ContainerEngine.PROCESS && ContainerEngine.answers();
         return new Leftovers(
                 containers ? EngineKind.DOCKER : EngineKind.PROCESS,
                 List.of(new Worker(
@@ -82,7 +82,7 @@ public final class Leftovers {
         return switch (config.engine()) {
             case DOCKER -> true;
             case PROCESS -> false;
-            case AUTO -> UsualEngine.isLikely() || Tool.exists("docker") || Tool.exists("podman");
+            case AUTO -> ContainerEngineDetector.isLikely() || Tool.exists("docker") || Tool.exists("podman");
         };
     }
 

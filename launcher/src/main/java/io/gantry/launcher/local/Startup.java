@@ -55,7 +55,7 @@ public final class Startup {
                 () -> connectedWorkers() >= expected);
         progress.done("%d workers connected, engine: %s".formatted(expected, installation.engineName()));
         new LocalMachines(installation, supervisor).startAll();
-        String obstacle = expected == 0 ? null : HostNetwork.obstacle();
+        String obstacle = expected == 0 ? null : HostNetwork.unsupportedReason();
         if (obstacle != null) {
             progress.done("awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
         }

@@ -6,15 +6,15 @@ import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.TerminalText;
-import io.gantry.simulator.forecast.BadQuestion;
 import io.gantry.simulator.forecast.Change;
 import io.gantry.simulator.forecast.Forecast;
+import io.gantry.simulator.forecast.ForecastRequest;
+import io.gantry.simulator.forecast.ForecastRequest.Assumptions;
+import io.gantry.simulator.forecast.ForecastRequest.Programs;
 import io.gantry.simulator.forecast.Incident;
+import io.gantry.simulator.forecast.InvalidForecastRequestException;
 import io.gantry.simulator.forecast.Load;
 import io.gantry.simulator.forecast.Machines;
-import io.gantry.simulator.forecast.Question;
-import io.gantry.simulator.forecast.Question.Assumptions;
-import io.gantry.simulator.forecast.Question.Programs;
 import io.gantry.simulator.forecast.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,7 +135,7 @@ final class ForecastOptions {
     int forecast(long seed, int nodes, @Nullable Integer minutes, boolean trace) {
         try {
             ClusterState state = state();
-            var question = new Question(
+            var question = new ForecastRequest(
                     seed,
                     Math.max(1, nodes),
                     Duration.ofMinutes(minutes == null ? 30 : minutes),
@@ -154,7 +154,7 @@ final class ForecastOptions {
                                     + System.lineSeparator()
                             : ForecastText.of(report));
             return report.whole() ? 0 : NOT_WHOLE;
-        } catch (BadQuestion wrong) {
+        } catch (InvalidForecastRequestException wrong) {
             System.err.println(wrong.getMessage());
             return NOT_UNDERSTOOD;
         } catch (IOException unreadable) {
@@ -181,7 +181,7 @@ final class ForecastOptions {
     private Assumptions assumptions() {
         Timing timing = Timing.parse(scalingTiming);
         if (timing == null) {
-            throw new BadQuestion("--scaling-timing must be fast or aws.");
+            throw new InvalidForecastRequestException("--scaling-timing must be fast or aws.");
         }
         return new Assumptions(ready, boot, timing);
     }

@@ -4,10 +4,10 @@ import io.gantry.launcher.text.Table;
 import io.gantry.launcher.text.TerminalText;
 import io.gantry.launcher.text.Times;
 import io.gantry.simulator.forecast.Report;
-import io.gantry.simulator.forecast.Report.Happened;
+import io.gantry.simulator.forecast.Report.IncidentReport;
 import io.gantry.simulator.forecast.Report.LostTask;
-import io.gantry.simulator.forecast.Report.Room;
 import io.gantry.simulator.forecast.Report.ServiceReport;
+import io.gantry.simulator.forecast.Report.ZoneCapacity;
 import java.time.Duration;
 import java.util.List;
 
@@ -45,7 +45,7 @@ final class ForecastText {
         text.append(TerminalText.line(line)).append(System.lineSeparator());
     }
 
-    private void add(Happened incident) {
+    private void add(IncidentReport incident) {
         line("After %s %s".formatted(span(incident.atSeconds()), incident.what()));
         incident.results().forEach(result -> line("  " + result));
     }
@@ -145,7 +145,7 @@ final class ForecastText {
     private void addRooms() {
         line("");
         var table = new Table("CLUSTER", "ZONE", "INSTANCES", "FREE CPU UNITS", "FREE MEMORY");
-        for (Room room : report.rooms()) {
+        for (ZoneCapacity room : report.rooms()) {
             table.row(
                     room.cluster(),
                     room.zone().isEmpty() ? "-" : room.zone(),

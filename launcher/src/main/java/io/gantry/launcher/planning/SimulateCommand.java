@@ -4,9 +4,9 @@ import io.gantry.launcher.text.Failure;
 import io.gantry.simulator.Outcome;
 import io.gantry.simulator.Plan;
 import io.gantry.simulator.Scenario;
-import io.gantry.simulator.Series;
+import io.gantry.simulator.SeedRunner;
 import io.gantry.simulator.Shrinker;
-import io.gantry.simulator.Shrinker.Found;
+import io.gantry.simulator.Shrinker.RunResult;
 import io.gantry.simulator.Simulation;
 import java.time.Duration;
 import java.util.Arrays;
@@ -92,7 +92,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private long good;
     private double simulatedSeconds;
     private long events;
-    private @Nullable Found failed;
+    private @Nullable RunResult failed;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -138,7 +138,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private int all(Plan.Shape shape, long first, long last) throws InterruptedException {
         long begun = System.nanoTime();
         long[] reported = {begun};
-        new Series(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
+        new SeedRunner(shape, Runtime.getRuntime().availableProcessors()).run(first, last, found -> {
             note(found);
             long now = System.nanoTime();
             if (now - reported[0] > REPORT_NANOS) {
@@ -150,7 +150,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return failed == null ? 0 : explain(failed);
     }
 
-    private void note(Found found) {
+    private void note(RunResult found) {
         Outcome outcome = found.outcome();
         simulatedSeconds += outcome.simulated().toMillis() / 1_000.0;
         events += outcome.events();
@@ -181,9 +181,9 @@ public final class SimulateCommand implements Callable<Integer> {
                 events / seconds));
     }
 
-    private static int explain(Found found) {
+    private static int explain(RunResult found) {
         System.out.println("Minimizing seed %d".formatted(found.plan().seed()));
-        Found least = new Shrinker(line -> System.out.println("  " + line)).shrink(found, SHRINKING_RUNS);
+        RunResult least = new Shrinker(line -> System.out.println("  " + line)).shrink(found, SHRINKING_RUNS);
         System.out.println();
         new Simulation(least.plan(), System.out::println).run();
         return 1;

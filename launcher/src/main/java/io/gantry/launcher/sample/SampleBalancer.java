@@ -28,7 +28,8 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
         String groupArn = group.first("TargetGroupArn");
         List<String> ports =
                 api.callElb("DescribeListeners", Map.of("LoadBalancerArn", arn)).all("Port");
-        String port = String.valueOf(HostNetwork.obstacle() == null ? HTTP_PORT : BalancerNode.UNPRIVILEGED_HTTP_PORT);
+        String port = String.valueOf(
+                HostNetwork.unsupportedReason() == null ? HTTP_PORT : BalancerNode.UNPRIVILEGED_HTTP_PORT);
         if (ports.isEmpty()) {
             api.callElb(
                     "CreateListener",

@@ -8,7 +8,7 @@ import io.gantry.control.services.applicationautoscaling.core.decision.Situation
 import io.gantry.control.services.applicationautoscaling.core.decision.TargetTracking;
 import io.gantry.control.services.applicationautoscaling.core.decision.TaskHistory;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
-import io.gantry.simulator.rule.Broken;
+import io.gantry.simulator.rule.InvariantViolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,7 +58,7 @@ public final class ScalingSimulation {
         history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), List.of(), 0, last);
     }
 
-    /** Throws {@link Broken} if an invariant does not hold. */
+    /** Throws {@link InvariantViolation} if an invariant does not hold. */
     public void run() {
         for (int second = 0; second < LENGTH.toSeconds(); second++) {
             int inPhase = second % PHASE_SECONDS;
@@ -126,26 +126,29 @@ public final class ScalingSimulation {
     private void verify(int inPhase, int before, boolean noMetrics) {
         int count = tasks.size();
         double needed = load / TARGET;
-        Broken.unless(count >= min && count <= max, "WithinBounds: %d tasks, not %d to %d", count, min, max);
+        InvariantViolation.unless(
+                count >= min && count <= max, "WithinBounds: %d tasks, not %d to %d", count, min, max);
         if (count < before) {
-            Broken.unless(!noMetrics || inPhase < 30, "NoScaleInWithoutData: to %d tasks", count);
+            InvariantViolation.unless(!noMetrics || inPhase < 30, "NoScaleInWithoutData: to %d tasks", count);
             scaledInAt = inPhase;
         }
         if (count > before) {
             // A scale-in just after a step was decided on the earlier load.
-            Broken.unless(scaledInAt < 30, "NoFlapping: out to %d after a scale-in at the same load", count);
+            InvariantViolation.unless(
+                    scaledInAt < 30, "NoFlapping: out to %d after a scale-in at the same load", count);
             double peak = inPhase < 30 ? Math.max(load, earlierLoad) : load;
-            Broken.unless(
+            InvariantViolation.unless(
                     count <= Math.ceil(peak / TARGET * (1 + NOISE)),
                     "NoOvershoot: %d tasks where %.1f are needed",
                     count,
                     needed);
         }
         if (inPhase == 15 && !noMetrics && countAtStep < max && needed > 1.3 * countAtStep) {
-            Broken.unless(count > countAtStep, "ScalesOutInTime: still %d tasks where %.1f are needed", count, needed);
+            InvariantViolation.unless(
+                    count > countAtStep, "ScalesOutInTime: still %d tasks where %.1f are needed", count, needed);
         }
         if (inPhase == PHASE_SECONDS - 1 && !outage) {
-            Broken.unless(
+            InvariantViolation.unless(
                     count >= Math.min(max, needed * (1 - NOISE)) && count <= Math.max(min, Math.ceil(needed * 1.25)),
                     "Converges: %d tasks where %.1f are needed",
                     count,

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -71,7 +71,7 @@ final class AddressesAreUnique implements Invariant {
     }
 
     @Override
-    public void settled(World world) {
+    public void converged(World world) {
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
         Ec2State.INTERFACES.list(state.state(), "").forEach(row -> {
             Task task = state.tasks().get(TaskId.parse(row.model().owner()));

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.simulator.history.Linearizability;
 import io.gantry.simulator.history.Recorder;
@@ -33,7 +33,7 @@ public final class AnswersAgree implements Invariant {
     }
 
     @Override
-    public void settled(World world) {
+    public void converged(World world) {
         List<Violation> violations = Linearizability.violations(new Register<>(NOTHING), registers.calls());
         unless(violations.isEmpty(), "%s", violations);
     }

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -20,7 +20,7 @@ final class BreakerTrips implements Invariant {
         var before = step.before().releases().deployments();
         step.after().releases().deployments().forEachChange(before, (key, now) -> {
             Service service = step.after().services().get(key.service());
-            if (now != null && service != null && isUsual(now) && !isScaled(step, service)) {
+            if (now != null && service != null && hasDefaultThreshold(now) && !isScaled(step, service)) {
                 check(service, before.get(key), now);
             }
         });
@@ -32,7 +32,7 @@ final class BreakerTrips implements Invariant {
         return before != null && before.desiredCount() != service.desiredCount();
     }
 
-    private static boolean isUsual(ServiceDeployment deployment) {
+    private static boolean hasDefaultThreshold(ServiceDeployment deployment) {
         DeploymentConfiguration configuration = deployment.configuration();
         DeploymentCircuitBreaker breaker = configuration == null ? null : configuration.deploymentCircuitBreaker();
         return breaker != null && Boolean.TRUE.equals(breaker.enable()) && breaker.thresholdConfiguration() == null;

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.HashMap;
@@ -11,7 +11,7 @@ import java.util.Map;
  * {@code startedBy}.
  */
 public final class CallsStartOnce implements Invariant {
-    private static final String MOST = "/most-";
+    private static final String LIMIT_MARKER = "/most-";
 
     private final Map<String, Integer> started = new HashMap<>();
 
@@ -21,7 +21,7 @@ public final class CallsStartOnce implements Invariant {
      * @param call a name that no other call has
      */
     public static String startedBy(String call, int limit) {
-        return call + MOST + limit;
+        return call + LIMIT_MARKER + limit;
     }
 
     @Override
@@ -35,9 +35,9 @@ public final class CallsStartOnce implements Invariant {
 
     private void count(Task task) {
         String by = task.startedBy();
-        int markerAt = by == null ? -1 : by.indexOf(MOST);
+        int markerAt = by == null ? -1 : by.indexOf(LIMIT_MARKER);
         if (by != null && markerAt >= 0) {
-            int limit = Integer.parseInt(by.substring(markerAt + MOST.length()));
+            int limit = Integer.parseInt(by.substring(markerAt + LIMIT_MARKER.length()));
             int now = started.merge(by, 1, Integer::sum);
             unless(now <= limit, "%s has started %d tasks", by, now);
         }

@@ -4,7 +4,7 @@ import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.node.World;
-import io.gantry.simulator.rule.Broken;
+import io.gantry.simulator.rule.InvariantViolation;
 import io.gantry.worker.core.ContainerKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class Checks {
     private final List<Invariant> invariants = new ArrayList<>();
     private final ReplicasAgree replicas = new ReplicasAgree();
-    private long furthest;
+    private long highestSequence;
 
     /**
      * Creates the standard invariants.
@@ -46,8 +46,8 @@ public final class Checks {
         ClusterState before = ClusterState.of(done.before());
         for (int i = 0; i < done.after().size(); i++) {
             ClusterState after = ClusterState.of(done.after().get(i));
-            if (after.sequence() > furthest) {
-                furthest = after.sequence();
+            if (after.sequence() > highestSequence) {
+                highestSequence = after.sequence();
                 replicas.first(after);
                 Step step = new Step(commands.get(i), before, after);
                 each(invariant -> invariant.applied(step));
@@ -62,19 +62,19 @@ public final class Checks {
         each(invariant -> invariant.container(worker, container, runs));
     }
 
-    public void toldToStop(String task) {
-        each(invariant -> invariant.toldToStop(task));
+    public void stopRequested(String task) {
+        each(invariant -> invariant.stopRequested(task));
     }
 
-    public void settled(World world) {
-        each(invariant -> invariant.settled(world));
+    public void converged(World world) {
+        each(invariant -> invariant.converged(world));
     }
 
     private void each(Consumer<Invariant> check) {
         for (Invariant invariant : invariants) {
             try {
                 check.accept(invariant);
-            } catch (Broken violation) {
+            } catch (InvariantViolation violation) {
                 throw violation.named(invariant.getClass().getSimpleName());
             }
         }

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -12,12 +12,12 @@ import java.util.List;
 
 /** Checks periodically that counters and indexes match a full recount. */
 final class CountersAddUp implements Invariant {
-    private static final long EVERY = 64;
+    private static final long CHECK_INTERVAL = 64;
 
     @Override
     public void applied(Step step) {
         ClusterState state = step.after();
-        if (state.sequence() % EVERY != 0) {
+        if (state.sequence() % CHECK_INTERVAL != 0) {
             return;
         }
         List<Task> tasks = state.tasks().values().toList();

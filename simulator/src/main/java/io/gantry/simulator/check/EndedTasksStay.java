@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.command.InstanceCommand.LoseWorker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -18,7 +18,7 @@ final class EndedTasksStay implements Invariant {
     @Override
     public void applied(Step step) {
         step.forEachEnded(task -> {
-            if (isThere(step.after(), task) && !isLostUnfenced(step, task)) {
+            if (isRegistered(step.after(), task) && !isLostUnfenced(step, task)) {
                 ended.add(task.id().toString());
             }
         });
@@ -32,7 +32,7 @@ final class EndedTasksStay implements Invariant {
     }
 
     /** A container instance that was deregistered by force is exempt. */
-    private static boolean isThere(ClusterState state, Task task) {
+    private static boolean isRegistered(ClusterState state, Task task) {
         Worker worker = state.workers().get(task.worker());
         return worker != null && worker.status() != Worker.Status.INACTIVE;
     }

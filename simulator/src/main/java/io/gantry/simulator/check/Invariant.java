@@ -1,12 +1,12 @@
 package io.gantry.simulator.check;
 
 import io.gantry.simulator.node.World;
-import io.gantry.simulator.rule.Broken;
+import io.gantry.simulator.rule.InvariantViolation;
 import io.gantry.worker.core.ContainerKey;
 
 /**
  * A property that must hold under any fault. An implementation computes it independently of the code under test, and
- * throws {@link Broken} if it does not hold.
+ * throws {@link InvariantViolation} if it does not hold.
  */
 public interface Invariant {
 
@@ -17,8 +17,8 @@ public interface Invariant {
     default void container(String worker, ContainerKey container, boolean runs) {}
 
     /** An agent is told to stop a task, by its id. */
-    default void toldToStop(String task) {}
+    default void stopRequested(String task) {}
 
     /** All faults are healed and the installation has converged. */
-    default void settled(World world) {}
+    default void converged(World world) {}
 }

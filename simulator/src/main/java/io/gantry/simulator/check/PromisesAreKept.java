@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -20,28 +20,28 @@ public final class PromisesAreKept implements Invariant {
     /** The desired count that stands for a service that does not exist. */
     public static final int GONE = -1;
 
-    private final Map<ServiceKey, Wish> wishes = new TreeMap<>();
+    private final Map<ServiceKey, Expectation> expectations = new TreeMap<>();
 
     /** The desired counts that a service may have at the end. */
-    private static final class Wish {
+    private static final class Expectation {
         private int promised = GONE;
         private final Set<Integer> possible = new TreeSet<>();
     }
 
     /** Records an acknowledged desired count. Only one user at a time changes a service. */
     public void promised(ServiceKey service, int desired) {
-        wishes.computeIfAbsent(service, _ -> new Wish()).promised = desired;
+        expectations.computeIfAbsent(service, _ -> new Expectation()).promised = desired;
     }
 
     /** Records a requested desired count whose outcome is unknown. */
     public void unknown(ServiceKey service, int desired) {
-        wishes.computeIfAbsent(service, _ -> new Wish()).possible.add(desired);
+        expectations.computeIfAbsent(service, _ -> new Expectation()).possible.add(desired);
     }
 
     @Override
-    public void settled(World world) {
+    public void converged(World world) {
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
-        wishes.forEach((key, expectation) -> {
+        expectations.forEach((key, expectation) -> {
             Service service = state.services().get(key);
             int desired = service == null || !service.active() ? GONE : service.desiredCount();
             unless(

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.log.States;
@@ -12,16 +12,16 @@ import java.util.Deque;
  * from a snapshot or received one. The comparison is expensive, so it runs periodically.
  */
 final class ReplicasAgree {
-    private static final long EVERY = 128;
-    private static final int KEPT = 64;
+    private static final long CHECK_INTERVAL = 128;
+    private static final int MAX_KEPT_STATES = 64;
 
     private final Deque<ClusterState> kept = new ArrayDeque<>();
 
     /** Records the state of the first node to apply a command. */
     void first(ClusterState state) {
-        if (state.sequence() % EVERY == 0) {
+        if (state.sequence() % CHECK_INTERVAL == 0) {
             kept.addLast(state);
-            if (kept.size() > KEPT) {
+            if (kept.size() > MAX_KEPT_STATES) {
                 kept.removeFirst();
             }
         }
@@ -29,7 +29,7 @@ final class ReplicasAgree {
 
     /** Compares the state of another node with the recorded one. */
     void next(String node, ClusterState state) {
-        if (state.sequence() % EVERY != 0) {
+        if (state.sequence() % CHECK_INTERVAL != 0) {
             return;
         }
         for (ClusterState known : kept) {

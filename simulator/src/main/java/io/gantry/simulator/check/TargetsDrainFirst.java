@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.control.services.elb.core.Targets;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class TargetsDrainFirst implements Invariant {
     }
 
     @Override
-    public void toldToStop(String task) {
+    public void stopRequested(String task) {
         unless(!owners.contains(task), "the agent is told to stop task %s, which still has a target", task);
     }
 }

@@ -1,6 +1,6 @@
 package io.gantry.simulator.check;
 
-import static io.gantry.simulator.rule.Broken.unless;
+import static io.gantry.simulator.rule.InvariantViolation.unless;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.LoseWorker;
@@ -108,7 +108,7 @@ public final class TasksOutliveOutages implements Invariant {
     }
 
     private boolean hadFault(@Nullable WorkerMachine machine) {
-        long now = world.agenda().nowNanos() / 1_000_000;
+        long now = world.eventQueue().nowNanos() / 1_000_000;
         return machine != null && machine.wasSilencedAfter(now - AFTERMATH_MILLIS);
     }
 }

@@ -44,15 +44,15 @@ public record Change(String name, SdkPojo request) {
             JsonNode understood = JsonMapper.shared().readTree(Json.TEXT.write(request, structure));
             String unknown = unknown("", given, understood);
             if (unknown != null) {
-                throw new BadQuestion(
+                throw new InvalidForecastRequestException(
                         "%s: %s has no member %s.".formatted(name, operation(type), unknown.substring(1)));
             }
             return new Change(name, request);
         } catch (MalformedTextException malformed) {
-            throw new BadQuestion(malformed.getMessage() + ".", malformed);
+            throw new InvalidForecastRequestException(malformed.getMessage() + ".", malformed);
         } catch (JacksonException malformed) {
             TokenStreamLocation at = malformed.getLocation();
-            throw new BadQuestion(
+            throw new InvalidForecastRequestException(
                     "%s cannot be read as JSON%s: %s"
                             .formatted(
                                     name,
@@ -60,7 +60,8 @@ public record Change(String name, SdkPojo request) {
                                     malformed.getOriginalMessage()),
                     malformed);
         } catch (WireException malformed) {
-            throw new BadQuestion("%s cannot be read: %s".formatted(name, malformed.getMessage()), malformed);
+            throw new InvalidForecastRequestException(
+                    "%s cannot be read: %s".formatted(name, malformed.getMessage()), malformed);
         }
     }
 
@@ -78,10 +79,11 @@ public record Change(String name, SdkPojo request) {
         if (given.has("service") && given.path("service").isString()) {
             return UpdateServiceRequest.class;
         }
-        throw new BadQuestion(("%s is none of the requests that deploy something. It must be what \"aws ecs"
-                        + " register-task-definition\", \"update-service\" or"
-                        + " \"create-service\" take as --cli-input-json, not their answer.")
-                .formatted(name));
+        throw new InvalidForecastRequestException(
+                ("%s is none of the requests that deploy something. It must be what \"aws ecs"
+                                + " register-task-definition\", \"update-service\" or"
+                                + " \"create-service\" take as --cli-input-json, not their answer.")
+                        .formatted(name));
     }
 
     /** The first member that was given and is not understood; null if there is none. */

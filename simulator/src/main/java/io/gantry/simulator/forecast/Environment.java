@@ -17,7 +17,7 @@ final class Environment {
     private final World world;
     private long sampledInterval;
 
-    Environment(World world, Watch monitor, Question.Assumptions assumptions) {
+    Environment(World world, ServiceMonitor monitor, ForecastRequest.Assumptions assumptions) {
         this.world = world;
         loads = new Loads(monitor.state(), monitor);
         balancers = new LoadBalancers(world, monitor, loads, assumptions.ready());
@@ -28,14 +28,14 @@ final class Environment {
     /** Advances the models; called once at each whole second. */
     void tick() {
         NodeContext leader = world.leader();
-        long nowMillis = world.agenda().nowMillis();
+        long nowMillis = world.eventQueue().nowMillis();
         NodeMetrics metrics = null;
         if (leader != null && Intervals.start(nowMillis) != sampledInterval) {
             sampledInterval = Intervals.start(nowMillis);
             metrics = leader.metrics();
         }
         loads.tick(metrics, nowMillis);
-        var commands = new ArrayList<Command>(balancers.tick(world.agenda().nowNanos() / SECOND_NANOS, metrics));
+        var commands = new ArrayList<Command>(balancers.tick(world.eventQueue().nowNanos() / SECOND_NANOS, metrics));
         commands.addAll(provider.missingKeys());
         if (leader != null) {
             for (Command command : commands) {

@@ -7,15 +7,15 @@ import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.simulator.Story;
+import io.gantry.simulator.TraceWriter;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.load.Client;
 import io.gantry.simulator.log.LogNode;
-import io.gantry.simulator.node.Beginning;
 import io.gantry.simulator.node.ControlNode;
+import io.gantry.simulator.node.InitialConditions;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -37,14 +37,14 @@ public final class Forecast {
     private static final long SPREAD_NANOS = 2 * SECOND_NANOS;
 
     private final ClusterState from;
-    private final Question question;
-    private final Consumer<String> diary;
+    private final ForecastRequest forecastRequest;
+    private final Consumer<String> trace;
     private final SplittableRandom random;
-    private final Watch watch;
+    private final ServiceMonitor monitor;
     private final World world;
-    private final Story story;
+    private final TraceWriter traceWriter;
     private final Operator operator;
-    private final Findings findings;
+    private final ReportBuilder reportBuilder;
     private final Environment environment;
     private final Activities activities;
 
@@ -55,34 +55,34 @@ public final class Forecast {
      * @param trace receives the trace, one timestamped line at a time
      * @throws InvalidForecastRequestException if the request does not fit the state
      */
-    public Forecast(ClusterState from, Question forecastRequest, Consumer<String> trace) {
+    public Forecast(ClusterState from, ForecastRequest forecastRequest, Consumer<String> trace) {
         if (from.workers().values().noneMatch(Worker::connected)) {
-            throw new BadQuestion(
+            throw new InvalidForecastRequestException(
                     "No container instance was connected when the snapshot was saved, so nothing could run.");
         }
         forecastRequest.incidents().forEach(incident -> incident.check(from));
         this.from = withoutStoredMetrics(from);
-        this.question = forecastRequest;
-        this.diary = trace;
+        this.forecastRequest = forecastRequest;
+        this.trace = trace;
         random = new SplittableRandom(forecastRequest.seed());
-        var eventQueue = new Agenda(from.nowMillis());
-        watch = new Watch(this.from, eventQueue, this::tell);
+        var eventQueue = new EventQueue(from.nowMillis());
+        monitor = new ServiceMonitor(this.from, eventQueue, this::applied);
         world = new World(
                 random.split(),
                 forecastRequest.nodes(),
                 LOG,
-                watch,
+                monitor,
                 eventQueue,
-                new Beginning(
+                new InitialConditions(
                         this.from,
                         forecastRequest.programs()::image,
                         Hooks.of(from, forecastRequest.incidents()),
                         false));
-        story = new Story(world, this::note);
-        operator = new Operator(new Client(world, "operator", random.split()), watch::state);
-        environment = new Environment(world, watch, forecastRequest.assumptions());
+        traceWriter = new TraceWriter(world, this::writeTrace);
+        operator = new Operator(new Client(world, "operator", random.split()), monitor::state);
+        environment = new Environment(world, monitor, forecastRequest.assumptions());
         activities = new Activities(() -> eventQueue.nowNanos() / SECOND_NANOS);
-        findings = new Findings(watch, environment, activities);
+        reportBuilder = new ReportBuilder(monitor, environment, activities);
     }
 
     /** A snapshot lists metric segments but lacks their content, so reading them would fail. */
@@ -90,44 +90,44 @@ public final class Forecast {
         return ClusterState.of(state.state().with(MetricSegments.SEGMENTS, SortedTable.empty()));
     }
 
-    private void tell(Step step) {
-        story.applied(step);
+    private void applied(Step step) {
+        traceWriter.applied(step);
         activities.applied(step);
         environment.provider.applied(step);
     }
 
-    private void note(String line) {
-        double seconds = world.agenda().nowNanos() / (double) SECOND_NANOS;
-        diary.accept(String.format(Locale.ROOT, "%9.3f %s", seconds, line));
+    private void writeTrace(String line) {
+        double seconds = world.eventQueue().nowNanos() / (double) SECOND_NANOS;
+        trace.accept(String.format(Locale.ROOT, "%9.3f %s", seconds, line));
     }
 
     /** Runs the forecast. */
     public Report run() {
         begin();
-        Agenda eventQueue = world.agenda();
-        long end = question.length().toNanos();
+        EventQueue eventQueue = world.eventQueue();
+        long end = forecastRequest.length().toNanos();
         long last = canAutoscale() ? end : 0;
-        for (Incident incident : question.incidents()) {
+        for (Incident incident : forecastRequest.incidents()) {
             last = Math.max(last, incident.at().toNanos());
-            eventQueue.at(incident.at().toNanos(), () -> happen(incident));
+            eventQueue.at(incident.at().toNanos(), () -> applyIncident(incident));
         }
         long tickNanos = 0;
         do {
             tickNanos += SECOND_NANOS;
             while (eventQueue.next(tickNanos)) {
-                watch.checkSound();
+                monitor.throwIfFailed();
             }
-            watch.look(tickNanos);
+            monitor.update(tickNanos);
             environment.tick();
-        } while (tickNanos < end && (tickNanos < last + QUIET.toNanos() || !watch.isQuiet(tickNanos, QUIET)));
-        return findings.report(tickNanos / SECOND_NANOS, question.incidents());
+        } while (tickNanos < end && (tickNanos < last + QUIET.toNanos() || !monitor.isQuiet(tickNanos, QUIET)));
+        return reportBuilder.report(tickNanos / SECOND_NANOS, forecastRequest.incidents());
     }
 
     /** Autoscaling can act long after the last change, so such a forecast never ends early. */
     private boolean canAutoscale() {
-        long endMillis = from.nowMillis() + question.length().toMillis();
+        long endMillis = from.nowMillis() + forecastRequest.length().toMillis();
         return AutoScalingState.hasGroups(from.state())
-                || question.incidents().stream().anyMatch(Incident.LoadChange.class::isInstance)
+                || forecastRequest.incidents().stream().anyMatch(Incident.LoadChange.class::isInstance)
                 || ScalingState.ACTIONS
                         .list(from.state(), "")
                         .anyMatch(action -> action.model().dueMillis() < endMillis);
@@ -137,31 +137,31 @@ public final class Forecast {
     private void begin() {
         world.nodes().forEach(ControlNode::start);
         environment.provider.start();
-        var restorer = new Inheritance(from);
+        var restorer = new WorkerRestorer(from);
         from.workers()
                 .values()
                 .filter(Worker::connected)
                 .map(worker -> restorer.machine(world, worker))
-                .forEach(machine -> world.agenda().after(random.nextLong(SPREAD_NANOS), machine::start));
+                .forEach(machine -> world.eventQueue().after(random.nextLong(SPREAD_NANOS), machine::start));
     }
 
-    private void happen(Incident incident) {
-        long now = world.agenda().nowNanos();
+    private void applyIncident(Incident incident) {
+        long now = world.eventQueue().nowNanos();
         if (now > 0 || !(incident instanceof Incident.LoadChange)) {
-            watch.incident(now);
+            monitor.incident(now);
         }
-        note(incident.text());
+        writeTrace(incident.text());
         long second = now / SECOND_NANOS;
         switch (incident) {
-            case Incident.Loss loss -> findings.add(second, loss, lose(loss.machines()));
+            case Incident.Loss loss -> reportBuilder.add(second, loss, lose(loss.machines()));
             case Incident.LoadChange change -> {
                 environment.loads.set(change.load());
-                findings.add(second, change, new Outcome());
+                reportBuilder.add(second, change, new Outcome());
             }
             case Incident.Drain drain ->
-                findings.add(second, drain, operator.drain(drain.machines().in(watch.state())));
+                reportBuilder.add(second, drain, operator.drain(drain.machines().in(monitor.state())));
             case Incident.Deployment deployment ->
-                findings.add(
+                reportBuilder.add(
                         second, deployment, operator.deploy(deployment.change().request()));
         }
     }
@@ -170,12 +170,14 @@ public final class Forecast {
         environment.provider.fail(machines);
         int lost = 0;
         int tasks = 0;
-        for (Worker worker : machines.in(watch.state())) {
+        for (Worker worker : machines.in(monitor.state())) {
             WorkerMachine machine = world.instance(worker.id());
             if (machine != null) {
-                List<Task> there =
-                        watch.state().aliveOn(worker.id()).filter(Task::wanted).toList();
-                there.forEach(findings::lost);
+                List<Task> there = monitor.state()
+                        .aliveOn(worker.id())
+                        .filter(Task::wanted)
+                        .toList();
+                there.forEach(reportBuilder::lost);
                 world.remove(machine);
                 lost++;
                 tasks += there.size();

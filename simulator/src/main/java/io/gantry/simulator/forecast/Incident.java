@@ -12,7 +12,7 @@ public sealed interface Incident {
     /** A short description. */
     String text();
 
-    /** Throws {@link BadQuestion} if the incident does not apply to this state. */
+    /** Throws {@link InvalidForecastRequestException} if the incident does not apply to this state. */
     default void check(ClusterState state) {}
 
     /** Machines lose power permanently. */

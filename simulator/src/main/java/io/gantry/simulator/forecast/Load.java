@@ -33,7 +33,7 @@ public record Load(String service, Unit unit, double amount) {
     public static Load parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
-            throw new BadQuestion(
+            throw new InvalidForecastRequestException(
                     "'%s' is not a load. Use SERVICE=PERCENT for CPU utilization or SERVICE=N/s for requests, such as web=60 or web=200/s@5m."
                             .formatted(text));
         }
@@ -56,18 +56,19 @@ public record Load(String service, Unit unit, double amount) {
                         || service.equals(each.key().toString()))
                 .toList();
         if (named.isEmpty()) {
-            throw new BadQuestion("The snapshot has no service %s.".formatted(service));
+            throw new InvalidForecastRequestException("The snapshot has no service %s.".formatted(service));
         }
         if (named.size() > 1) {
-            throw new BadQuestion("Several clusters have a service %s. Use one of: %s."
+            throw new InvalidForecastRequestException("Several clusters have a service %s. Use one of: %s."
                     .formatted(
                             service,
                             named.stream().map(each -> each.key().toString()).collect(Collectors.joining(", "))));
         }
         Service found = named.getFirst();
         if (unit == Unit.REQUESTS_PER_SECOND && found.spec().loadBalancers().isEmpty()) {
-            throw new BadQuestion("The service %s has no load balancer. State its CPU utilization, such as %s=60."
-                    .formatted(service, service));
+            throw new InvalidForecastRequestException(
+                    "The service %s has no load balancer. State its CPU utilization, such as %s=60."
+                            .formatted(service, service));
         }
         return found;
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadBalancers {
     private final World world;
-    private final Watch watch;
+    private final ServiceMonitor monitor;
     private final Loads loads;
     private final Duration ready;
     private final Map<String, BalancerConfig> configs = new HashMap<>();
@@ -53,9 +53,9 @@ final class LoadBalancers {
      *
      * @param ready from a container's start until it passes checks
      */
-    LoadBalancers(World world, Watch monitor, Loads loads, Duration ready) {
+    LoadBalancers(World world, ServiceMonitor monitor, Loads loads, Duration ready) {
         this.world = world;
-        this.watch = monitor;
+        this.monitor = monitor;
         this.loads = loads;
         this.ready = ready;
     }
@@ -67,7 +67,7 @@ final class LoadBalancers {
      * @return the balancer nodes' reports
      */
     List<Command> tick(long second, @Nullable NodeMetrics metrics) {
-        State state = watch.state().state();
+        State state = monitor.state().state();
         if (BalancerConfigs.changed(rendered, state)) {
             configs.clear();
             rendered = state;
@@ -96,7 +96,7 @@ final class LoadBalancers {
             BalancerMetrics recorder = metrics == null || up.isEmpty()
                     ? null
                     : new BalancerMetrics(
-                            metrics, state, placement, world.agenda().nowMillis());
+                            metrics, state, placement, world.eventQueue().nowMillis());
             var waiting = new ArrayList<String>();
             for (TargetGroupConfig group : forwardedGroups(config)) {
                 boolean empty = count(group, up, results) == 0;
@@ -163,14 +163,14 @@ final class LoadBalancers {
     }
 
     private CheckResult result(TargetRow target) {
-        Task task = target.owner() == null ? null : watch.state().tasks().get(TaskId.parse(target.owner()));
+        Task task = target.owner() == null ? null : monitor.state().tasks().get(TaskId.parse(target.owner()));
         if (task == null) {
             return target.health() == TargetRow.Health.UNHEALTHY ? CheckResult.FAILED : CheckResult.PASSED;
         }
         if (!isUp(task.worker())) {
             return CheckResult.TIMEOUT;
         }
-        return watch.hasRunFor(task, ready) ? CheckResult.PASSED : CheckResult.FAILED;
+        return monitor.hasRunFor(task, ready) ? CheckResult.PASSED : CheckResult.FAILED;
     }
 
     private boolean isUp(WorkerId id) {

@@ -21,7 +21,7 @@ final class Loads {
     private static final double MAX_PERCENT = 100;
 
     private final ClusterState snapshot;
-    private final Watch watch;
+    private final ServiceMonitor monitor;
     private final Map<ServiceKey, CpuLoad> cpu = new TreeMap<>();
     private final Map<ServiceKey, Double> requestRates = new TreeMap<>();
 
@@ -33,9 +33,9 @@ final class Loads {
         long overloadedSeconds;
     }
 
-    Loads(ClusterState snapshot, Watch monitor) {
+    Loads(ClusterState snapshot, ServiceMonitor monitor) {
         this.snapshot = snapshot;
-        this.watch = monitor;
+        this.monitor = monitor;
     }
 
     void set(Load load) {
@@ -60,8 +60,9 @@ final class Loads {
     void tick(@Nullable NodeMetrics metrics, long nowMillis) {
         cpu.forEach((service, load) -> {
             List<Task> running =
-                    watch.state().aliveOf(service).filter(watch::runs).toList();
-            long healthy = running.stream().filter(Watch::hasHealthyTargets).count();
+                    monitor.state().aliveOf(service).filter(monitor::runs).toList();
+            long healthy =
+                    running.stream().filter(ServiceMonitor::hasHealthyTargets).count();
             // Without a healthy target, a balancer sends requests to all of them.
             long serving = healthy > 0 ? healthy : running.size();
             if (serving == 0) {
@@ -114,7 +115,7 @@ final class Loads {
     }
 
     private boolean uses(ServiceKey key, String groupArn) {
-        Service service = watch.state().services().get(key);
+        Service service = monitor.state().services().get(key);
         return service != null && service.spec().loadBalancers().stream().anyMatch(each -> names(each, groupArn));
     }
 

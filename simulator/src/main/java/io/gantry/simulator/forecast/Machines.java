@@ -41,8 +41,9 @@ public record Machines(@Nullable String attribute, String value) {
                 return new Machines(kind.substring(ATTRIBUTE.length()), value);
             }
         }
-        throw new BadQuestion("'%s' selects no container instances. Use zone=NAME, instance=ID or attribute:NAME=VALUE."
-                .formatted(text));
+        throw new InvalidForecastRequestException(
+                "'%s' selects no container instances. Use zone=NAME, instance=ID or attribute:NAME=VALUE."
+                        .formatted(text));
     }
 
     boolean has(Worker worker) {
@@ -74,13 +75,13 @@ public record Machines(@Nullable String attribute, String value) {
                 .toList();
     }
 
-    /** Throws {@link BadQuestion} if no container instance matches. */
+    /** Throws {@link InvalidForecastRequestException} if no container instance matches. */
     void check(ClusterState state) {
         if (!in(state).isEmpty()) {
             return;
         }
         if (attribute == null) {
-            throw new BadQuestion(
+            throw new InvalidForecastRequestException(
                     "The snapshot has no container instance %s; \"gantry workers\" lists them.".formatted(value));
         }
         String there = state
@@ -92,7 +93,7 @@ public record Machines(@Nullable String attribute, String value) {
                 .collect(Collectors.toCollection(TreeSet::new))
                 .stream()
                 .collect(Collectors.joining(", "));
-        throw new BadQuestion("No container instance of the snapshot has %s=%s. %s"
+        throw new InvalidForecastRequestException("No container instance of the snapshot has %s=%s. %s"
                 .formatted(
                         attribute, value, there.isEmpty() ? "None has this attribute." : "There are: " + there + "."));
     }

@@ -64,7 +64,7 @@ final class Operator {
                             .build(),
                     UpdateContainerInstancesStateResponse.class,
                     outcome,
-                    answer -> answer.failures().forEach(each -> outcome.complain(each.arn() + ": " + each.reason())));
+                    answer -> answer.failures().forEach(each -> outcome.addError(each.arn() + ": " + each.reason())));
         }
     }
 
@@ -109,7 +109,7 @@ final class Operator {
                     outcome);
         }
         if (services.isEmpty()) {
-            outcome.complain("%s is registered, but no service runs that family; create one with another --deploy"
+            outcome.addError("%s is registered, but no service runs that family; create one with another --deploy"
                     .formatted(new TaskDefinitionKey(
                             family, answer.taskDefinition().revision())));
         }
@@ -126,9 +126,9 @@ final class Operator {
             switch (result) {
                 case Result.Done<T>(var answer) -> done.accept(answer);
                 case Result.Refused<T>(var error, var message) ->
-                    outcome.complain("%s: %s: %s".formatted(Change.operation(request.getClass()), error, message));
+                    outcome.addError("%s: %s: %s".formatted(Change.operation(request.getClass()), error, message));
                 case Result.Unknown<T>(var why) ->
-                    outcome.complain(Change.operation(request.getClass()) + " was not answered: " + why);
+                    outcome.addError(Change.operation(request.getClass()) + " was not answered: " + why);
             }
         });
     }

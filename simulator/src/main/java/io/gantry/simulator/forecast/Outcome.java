@@ -6,7 +6,7 @@ import java.util.List;
 /** The result of an incident; its API calls may still be in flight. */
 final class Outcome {
     private final List<String> notes = new ArrayList<>();
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
     private final List<Rollout> rollouts = new ArrayList<>();
 
     /** An outcome with only a note. */
@@ -17,8 +17,8 @@ final class Outcome {
     }
 
     /** Records why a step failed. */
-    void complain(String error) {
-        complaints.add(error);
+    void addError(String error) {
+        errors.add(error);
     }
 
     void begun(Rollout rollout) {
@@ -29,8 +29,8 @@ final class Outcome {
         return notes;
     }
 
-    List<String> complaints() {
-        return complaints;
+    List<String> errors() {
+        return errors;
     }
 
     List<Rollout> rollouts() {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Explains in sentences why a service lacks its desired tasks. */
 final class Reasons {
-    private static final List<String> COMPLAINTS = List.of("unable", "failed", "rolling back");
+    private static final List<String> FAILURE_KEYWORDS = List.of("unable", "failed", "rolling back");
 
     private Reasons() {}
 
@@ -39,7 +39,7 @@ final class Reasons {
                 .ifPresent(targets -> reasons.add("a target " + targets.describe()));
         service.events().stream()
                 .map(Service.Event::message)
-                .filter(message -> COMPLAINTS.stream().anyMatch(message::contains))
+                .filter(message -> FAILURE_KEYWORDS.stream().anyMatch(message::contains))
                 .findFirst()
                 .ifPresent(reasons::add);
         TaskDefinitionRow definition =

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record Report(
         boolean whole,
         long seconds,
-        List<Happened> incidents,
+        List<IncidentReport> incidents,
         List<ServiceReport> services,
         List<LostTask> tasks,
-        List<Room> rooms,
+        List<ZoneCapacity> rooms,
         List<TargetGroupReport> targetGroups,
         List<LoadReport> loads,
         List<Activity> activities,
@@ -70,8 +70,8 @@ public record Report(
      *
      * @param good whether it succeeded; always true for the loss of machines
      */
-    public record Happened(long atSeconds, String what, boolean good, List<String> results) {
-        public Happened {
+    public record IncidentReport(long atSeconds, String what, boolean good, List<String> results) {
+        public IncidentReport {
             results = List.copyOf(results);
         }
     }
@@ -117,10 +117,11 @@ public record Report(
      * @param zone empty for machines that are in none
      * @param instances that take tasks
      */
-    public record Room(String cluster, String zone, int instances, Resources free, Resources total) {
+    public record ZoneCapacity(String cluster, String zone, int instances, Resources free, Resources total) {
 
-        Room plus(Room other) {
-            return new Room(cluster, zone, instances + other.instances, free.plus(other.free), total.plus(other.total));
+        ZoneCapacity plus(ZoneCapacity other) {
+            return new ZoneCapacity(
+                    cluster, zone, instances + other.instances, free.plus(other.free), total.plus(other.total));
         }
     }
 }

@@ -25,7 +25,7 @@ record Rollout(ServiceKey service, long revision) {
 
     /** Its status, in ECS's terms. */
     String text(ClusterState state) {
-        ServiceDeployment deployment = way(state);
+        ServiceDeployment deployment = deployment(state);
         String text = "service " + service + ": deployment " + PREFIX + revision;
         if (deployment == null) {
             return text;
@@ -35,11 +35,11 @@ record Rollout(ServiceKey service, long revision) {
     }
 
     boolean isGood(ClusterState state) {
-        ServiceDeployment deployment = way(state);
+        ServiceDeployment deployment = deployment(state);
         return deployment != null && deployment.status() == Status.SUCCESSFUL;
     }
 
-    private @Nullable ServiceDeployment way(ClusterState state) {
+    private @Nullable ServiceDeployment deployment(ClusterState state) {
         return state.releases()
                 .deploymentsOf(service)
                 .filter(each -> each.target() == revision)

@@ -33,7 +33,7 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** Provides the instances of Auto Scaling groups. Each registers after the boot time. */
 final class SimulatedProvider implements MachineProvider {
     private final World world;
-    private final Watch watch;
+    private final ServiceMonitor monitor;
     private final Duration boot;
     private final Set<String> launched = new HashSet<>();
     private final List<Machines> failedZones = new ArrayList<>();
@@ -41,15 +41,15 @@ final class SimulatedProvider implements MachineProvider {
     /** By instance id, the machines that have booted and have no worker's key yet. */
     private final Map<String, WorkerMachine> joining = new TreeMap<>();
 
-    SimulatedProvider(World world, Watch monitor, Duration boot) {
+    SimulatedProvider(World world, ServiceMonitor monitor, Duration boot) {
         this.world = world;
-        this.watch = monitor;
+        this.monitor = monitor;
         this.boot = boot;
     }
 
     /** Boots the instances that were launched before the snapshot and have not joined. */
     void start() {
-        State state = watch.state().state();
+        State state = monitor.state().state();
         for (StoredGroup group : AutoScalingState.groups(state).toList()) {
             Set<String> joined = GroupWorkers.of(state, group).workers().keySet();
             group.machines().stream()
@@ -92,7 +92,7 @@ final class SimulatedProvider implements MachineProvider {
 
     private void boot(String group, Machine machine) {
         if (launched.add(machine.id())) {
-            world.agenda().after(boot.toNanos(), () -> {
+            world.eventQueue().after(boot.toNanos(), () -> {
                 if (launched.contains(machine.id()) && !hasFailed(machine.spec().zone())) {
                     WorkerMachine booted = world.add(machine.id(), kind(group, machine));
                     joining.put(machine.id(), booted);
@@ -104,13 +104,13 @@ final class SimulatedProvider implements MachineProvider {
 
     /** Copies the capabilities of an instance of the group, or else of any other. */
     private WorkerMachine.Kind kind(String group, Machine machine) {
-        Worker model = watch.state()
+        Worker model = monitor.state()
                 .workers()
                 .values()
-                .max(Comparator.comparing((Worker each) -> isMember(each, group))
+                .max(Comparator.comparing((Worker each) -> isInGroup(each, group))
                         .thenComparing(Worker::connected))
                 .orElseThrow();
-        WorkerMachine.Kind like = Inheritance.kind(model);
+        WorkerMachine.Kind like = WorkerRestorer.kind(model);
         var attributes = new TreeMap<>(like.attributes());
         attributes
                 .keySet()
@@ -131,7 +131,7 @@ final class SimulatedProvider implements MachineProvider {
                 List.of());
     }
 
-    private static boolean isMember(Worker worker, String group) {
+    private static boolean isInGroup(Worker worker, String group) {
         return group.equals(worker.attributes().get(Machine.GROUP_ATTRIBUTE));
     }
 
@@ -154,7 +154,7 @@ final class SimulatedProvider implements MachineProvider {
                 .forEachChange(step.before().state().get(WorkerKey.TABLE), (_, key) -> {
                     WorkerId id = key == null || !key.revoked() ? null : key.instance();
                     if (id != null) {
-                        world.agenda().after(0, () -> remove(world.instance(id)));
+                        world.eventQueue().after(0, () -> remove(world.instance(id)));
                     }
                 });
     }
@@ -167,7 +167,7 @@ final class SimulatedProvider implements MachineProvider {
 
     /** The commands that give newly registered workers the keys by which their groups know them. */
     List<Command> missingKeys() {
-        joining.keySet().removeIf(id -> watch.state().state().get(WorkerKey.TABLE, id) != null);
+        joining.keySet().removeIf(id -> monitor.state().state().get(WorkerKey.TABLE, id) != null);
         var commands = new ArrayList<Command>();
         joining.forEach((id, machine) -> {
             String arn = machine.arn();

@@ -56,7 +56,7 @@ final class Balancers {
                         });
             }
         }
-        world.agenda().after(RETRY_NANOS, () -> create(world));
+        world.eventQueue().after(RETRY_NANOS, () -> create(world));
     }
 
     private static Resource<?> balancer(String vpc) {

@@ -2,7 +2,7 @@ package io.gantry.simulator.load;
 
 import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape.Structure;
-import io.gantry.simulator.node.Wires;
+import io.gantry.simulator.node.SimulatedTransport;
 import io.gantry.simulator.node.World;
 import io.gantry.simulator.time.Host;
 import io.gantry.simulator.time.Program;
@@ -40,7 +40,7 @@ public final class Client {
     private final @Nullable String region;
     private final World world;
     private final Program program;
-    private final Wires wires;
+    private final SimulatedTransport transport;
     private final List<String> nodes;
     private final SplittableRandom random;
 
@@ -65,8 +65,8 @@ public final class Client {
         this.region = region;
         this.world = world;
         this.random = random;
-        this.program = new Program(new Host(name, world.agenda(), random.split()), world.observer()::bug);
-        this.wires = new Wires(world, program);
+        this.program = new Program(new Host(name, world.eventQueue(), random.split()), world.observer()::bug);
+        this.transport = new SimulatedTransport(world, program);
         this.nodes = world.group().ids();
     }
 
@@ -87,7 +87,7 @@ public final class Client {
         }
         String text = new String(body, StandardCharsets.UTF_8);
         // A proxy may repeat a call, and the two then race on different nodes.
-        if (request instanceof RunTaskRequest && !world.network().isFair()) {
+        if (request instanceof RunTaskRequest && !world.network().isNormal()) {
             attempt(ATTEMPTS, headers, text, _ -> {});
         }
         attempt(1, headers, text, answer -> then.accept(read(answer, response)));
@@ -95,7 +95,7 @@ public final class Client {
 
     private void attempt(int number, Map<String, String> headers, String body, Consumer<HttpAnswer> then) {
         String node = nodes.get(random.nextInt(nodes.size()));
-        wires.post(URI.create("http://" + node + "/"), headers, body, TIMEOUT, answer -> {
+        transport.post(URI.create("http://" + node + "/"), headers, body, TIMEOUT, answer -> {
             if (answer.body().contains(BUG)) {
                 String operation = headers.get("x-amz-target");
                 world.observer().bug(new IllegalStateException(operation + ": " + BUG));
@@ -103,7 +103,7 @@ public final class Client {
             boolean failed = answer.status() == 0 || answer.status() >= 500;
             if (failed && number < ATTEMPTS) {
                 long pause = 100_000_000L + random.nextLong(900_000_000L);
-                world.agenda().after(pause, () -> attempt(number + 1, headers, body, then));
+                world.eventQueue().after(pause, () -> attempt(number + 1, headers, body, then));
             } else if (number > 1 && !failed && answer.status() != 200) {
                 // The earlier, unanswered attempt may still take effect.
                 then.accept(new HttpAnswer(0, "sent again, and then " + answer.body()));

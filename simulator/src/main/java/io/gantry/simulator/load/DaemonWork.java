@@ -14,14 +14,14 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 /** Creates, redeploys and deletes a daemon service. */
 final class DaemonWork {
     private final User user;
-    private final Clients all;
+    private final UserContext context;
     private final SplittableRandom random;
     private final String name;
     private boolean known;
 
-    DaemonWork(User user, Clients context) {
+    DaemonWork(User user, UserContext context) {
         this.user = user;
-        this.all = context;
+        this.context = context;
         this.random = user.random();
         this.name = user.name() + "-daemon";
     }
@@ -30,12 +30,12 @@ final class DaemonWork {
         if (known && random.nextInt(4) == 0) {
             delete(then);
         } else {
-            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));
+            user.call(Definitions.any(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));
         }
     }
 
     /** Deploys a healthy revision before an idle period. */
-    void leave(Runnable then) {
+    void prepareForIdle(Runnable then) {
         if (known) {
             user.call(Definitions.steady(name, random), RegisterTaskDefinitionResponse.class, _ -> deploy(then));
         } else {
@@ -46,7 +46,7 @@ final class DaemonWork {
     private void deploy(Runnable then) {
         if (known) {
             var request = UpdateServiceRequest.builder()
-                    .cluster(all.cluster())
+                    .cluster(context.cluster())
                     .service(name)
                     .taskDefinition(name)
                     .build();
@@ -54,7 +54,7 @@ final class DaemonWork {
             return;
         }
         var request = CreateServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .serviceName(name)
                 .taskDefinition(name)
                 .schedulingStrategy(SchedulingStrategy.DAEMON)
@@ -67,7 +67,7 @@ final class DaemonWork {
 
     private void delete(Runnable then) {
         var request = DeleteServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .build();
         user.call(request, DeleteServiceResponse.class, result -> {

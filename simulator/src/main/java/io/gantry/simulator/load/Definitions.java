@@ -18,7 +18,7 @@ final class Definitions {
     private Definitions() {}
 
     /** A service's definition, faulty one time in six. */
-    static RegisterTaskDefinitionRequest some(String family, SplittableRandom random) {
+    static RegisterTaskDefinitionRequest any(String family, SplittableRandom random) {
         List<String> images = random.nextInt(6) == 0 ? BAD : GOOD;
         return of(family, images.get(random.nextInt(images.size())), random);
     }

@@ -12,17 +12,17 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRe
 /** Drains, reactivates and replaces container instances. */
 final class MachineWork {
     private final User user;
-    private final Clients all;
+    private final UserContext context;
     private final SplittableRandom random;
 
-    MachineWork(User user, Clients context) {
+    MachineWork(User user, UserContext context) {
         this.user = user;
-        this.all = context;
+        this.context = context;
         this.random = user.random();
     }
 
     void work(Runnable then) {
-        List<WorkerMachine> machines = all.world().workers().stream()
+        List<WorkerMachine> machines = context.world().workers().stream()
                 .filter(each -> each.arn() != null)
                 .toList();
         if (machines.isEmpty()) {
@@ -42,14 +42,14 @@ final class MachineWork {
     /** Deregisters a container instance, removes its machine and starts a new one. */
     private void replace(WorkerMachine machine, String arn, Runnable then) {
         var request = DeregisterContainerInstanceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .containerInstance(arn)
                 .force(true)
                 .build();
         user.call(request, DeregisterContainerInstanceResponse.class, result -> {
             if (result instanceof Client.Result.Done<?>) {
-                all.world().remove(machine);
-                all.world().add(machine.kind()).start();
+                context.world().remove(machine);
+                context.world().add(machine.kind()).start();
             }
             then.run();
         });
@@ -57,7 +57,7 @@ final class MachineWork {
 
     private void set(String arn, ContainerInstanceStatus status, Runnable then) {
         var request = UpdateContainerInstancesStateRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .containerInstances(arn)
                 .status(status)
                 .build();

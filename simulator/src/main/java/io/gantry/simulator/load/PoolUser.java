@@ -1,8 +1,8 @@
 package io.gantry.simulator.load;
 
 import io.gantry.simulator.node.World;
-import io.gantry.simulator.time.Agenda;
-import io.gantry.simulator.time.Rhythm;
+import io.gantry.simulator.time.BusyPeriods;
+import io.gantry.simulator.time.EventQueue;
 import java.util.SplittableRandom;
 import software.amazon.awssdk.services.ecs.model.Compatibility;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
@@ -19,20 +19,22 @@ final class PoolUser {
     private static final String CLUSTER = "serverless";
     private static final long MAX_PAUSE_NANOS = 20_000_000_000L;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final Client client;
     private final SplittableRandom random;
     private boolean ended;
 
     PoolUser(World world, String region, SplittableRandom random) {
-        this.agenda = world.agenda();
+        this.eventQueue = world.eventQueue();
         this.client = new Client(world, "pool-" + region, region, random.split());
         this.random = random;
     }
 
     void begin() {
-        long at = Rhythm.isBusy(agenda.nowNanos()) ? agenda.nowNanos() : Rhythm.nextBusyNanos(agenda.nowNanos());
-        agenda.at(at + 1 + random.nextLong(MAX_PAUSE_NANOS), this::createCluster);
+        long at = BusyPeriods.isBusy(eventQueue.nowNanos())
+                ? eventQueue.nowNanos()
+                : BusyPeriods.nextBusyNanos(eventQueue.nowNanos());
+        eventQueue.at(at + 1 + random.nextLong(MAX_PAUSE_NANOS), this::createCluster);
     }
 
     void end() {

@@ -30,22 +30,22 @@ final class ServiceWork {
     private static final int SERVICES = 3;
 
     private final User user;
-    private final Clients all;
+    private final UserContext context;
     private final SplittableRandom random;
 
     /** The desired count of each service, as far as the user knows; {@code GONE} if it does not exist. */
     private final Map<String, Integer> known = new HashMap<>();
 
-    ServiceWork(User user, Clients context) {
+    ServiceWork(User user, UserContext context) {
         this.user = user;
-        this.all = context;
+        this.context = context;
         this.random = user.random();
     }
 
     void work(Runnable then) {
         String name = user.name() + "-s" + random.nextInt(SERVICES);
         if (known.getOrDefault(name, GONE) == GONE) {
-            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> create(name, then));
+            user.call(Definitions.any(name, random), RegisterTaskDefinitionResponse.class, _ -> create(name, then));
             return;
         }
         int draw = random.nextInt(10);
@@ -62,20 +62,18 @@ final class ServiceWork {
             update(name, false, then);
         } else {
             user.call(
-                    Definitions.some(name, random),
-                    RegisterTaskDefinitionResponse.class,
-                    _ -> update(name, true, then));
+                    Definitions.any(name, random), RegisterTaskDefinitionResponse.class, _ -> update(name, true, then));
         }
     }
 
     /** Deploys healthy revisions before an idle period. */
-    void leave(Runnable then) {
-        leave(0, then);
+    void prepareForIdle(Runnable then) {
+        prepareForIdle(0, then);
     }
 
-    private void leave(int number, Runnable then) {
+    private void prepareForIdle(int number, Runnable then) {
         String name = user.name() + "-s" + number;
-        Runnable next = () -> leave(number + 1, then);
+        Runnable next = () -> prepareForIdle(number + 1, then);
         if (number == SERVICES) {
             then.run();
         } else if (known.getOrDefault(name, GONE) == GONE) {
@@ -88,41 +86,42 @@ final class ServiceWork {
         }
     }
 
-    private int some() {
+    private int randomCount() {
         return random.nextInt(4) == 0 ? random.nextInt(20) : random.nextInt(6);
     }
 
     private void create(String name, Runnable then) {
-        int desired = some();
+        int desired = randomCount();
         var request = CreateServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .serviceName(name)
                 .networkConfiguration(Subnets.of(name))
                 .loadBalancers(Balancers.of(name))
                 .taskDefinition(name)
                 .desiredCount(desired)
-                .deploymentConfiguration(Wishes.ofDeployments(random))
-                .applyMutation(each -> Wishes.addTo(each, random))
+                .deploymentConfiguration(RequestGenerator.deploymentConfiguration(random))
+                .applyMutation(each -> RequestGenerator.addTo(each, random))
                 .build();
         user.call(request, CreateServiceResponse.class, result -> end(name, desired, result, then));
     }
 
     private void update(String name, boolean deploys, Runnable then) {
-        int desired = some();
+        int desired = randomCount();
         var request = UpdateServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .desiredCount(desired)
                 .taskDefinition(deploys ? name : null)
                 .forceNewDeployment(random.nextInt(8) == 0)
-                .deploymentConfiguration(random.nextInt(4) == 0 ? Wishes.ofDeployments(random) : null)
+                .deploymentConfiguration(
+                        random.nextInt(4) == 0 ? RequestGenerator.deploymentConfiguration(random) : null)
                 .build();
         user.call(request, UpdateServiceResponse.class, result -> end(name, desired, result, then));
     }
 
     private void delete(String name, Runnable then) {
         var request = DeleteServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .force(true)
                 .build();
@@ -132,7 +131,7 @@ final class ServiceWork {
     private void stopOldestTask(String name, Runnable then) {
         user.call(
                 ListTasksRequest.builder()
-                        .cluster(all.cluster())
+                        .cluster(context.cluster())
                         .serviceName(name)
                         .build(),
                 ListTasksResponse.class,
@@ -140,7 +139,7 @@ final class ServiceWork {
                     if (result instanceof Result.Done<ListTasksResponse>(var found)
                             && !found.taskArns().isEmpty()) {
                         var stop = StopTaskRequest.builder()
-                                .cluster(all.cluster())
+                                .cluster(context.cluster())
                                 .task(found.taskArns().getFirst());
                         user.call(stop.build(), StopTaskResponse.class, _ -> then.run());
                     } else {
@@ -152,7 +151,7 @@ final class ServiceWork {
     /** Stops the deployment in progress, if there is one. */
     private void stopDeployment(String name, Runnable then) {
         var request = ListServiceDeploymentsRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .status(ServiceDeploymentStatus.IN_PROGRESS)
                 .build();
@@ -179,14 +178,14 @@ final class ServiceWork {
     }
 
     private void end(String name, int desired, Result<?> result, Runnable then) {
-        var key = new ServiceKey(all.cluster(), name);
+        var key = new ServiceKey(context.cluster(), name);
         switch (result) {
             case Result.Done<?> _ -> {
                 known.put(name, desired);
-                all.promises().promised(key, desired);
+                context.promises().promised(key, desired);
             }
             case Result.Unknown<?> _ -> {
-                all.promises().unknown(key, desired);
+                context.promises().unknown(key, desired);
                 known.put(name, desired);
             }
             case Result.Refused<?>(var error, var _) -> {

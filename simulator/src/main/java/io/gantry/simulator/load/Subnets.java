@@ -56,7 +56,7 @@ final class Subnets {
                 var _ = node.submit(new Ec2Change(Ec2Change.revisionOf(state), writes, List.of()));
             }
         }
-        world.agenda().after(RETRY_NANOS, () -> create(world));
+        world.eventQueue().after(RETRY_NANOS, () -> create(world));
     }
 
     private static Command.Atomic.Step put(

@@ -24,16 +24,16 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskSetResponse;
 /** Deploys a service as a pipeline does: by task sets, one after the other. */
 final class TaskSetWork {
     private final User user;
-    private final Clients all;
+    private final UserContext context;
     private final SplittableRandom random;
     private final String name;
     private boolean known;
     private @Nullable String serving;
     private @Nullable String next;
 
-    TaskSetWork(User user, Clients context) {
+    TaskSetWork(User user, UserContext context) {
         this.user = user;
-        this.all = context;
+        this.context = context;
         this.random = user.random();
         this.name = user.name() + "-sets";
     }
@@ -43,16 +43,16 @@ final class TaskSetWork {
         if (!known) {
             create(then);
         } else if (set == null) {
-            user.call(Definitions.some(name, random), RegisterTaskDefinitionResponse.class, _ -> begin(then));
+            user.call(Definitions.any(name, random), RegisterTaskDefinitionResponse.class, _ -> begin(then));
         } else if (random.nextInt(3) > 0) {
             scale(set, then);
         } else {
-            lead(set, then);
+            promote(set, then);
         }
     }
 
     /** Deletes the service before an idle period. */
-    void leave(Runnable then) {
+    void prepareForIdle(Runnable then) {
         if (!known) {
             then.run();
             return;
@@ -61,7 +61,7 @@ final class TaskSetWork {
         serving = null;
         next = null;
         var request = DeleteServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .force(true)
                 .build();
@@ -70,7 +70,7 @@ final class TaskSetWork {
 
     private void create(Runnable then) {
         var request = CreateServiceRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .serviceName(name)
                 .desiredCount(random.nextInt(6))
                 .deploymentController(each -> each.type(DeploymentControllerType.EXTERNAL))
@@ -81,7 +81,7 @@ final class TaskSetWork {
         });
     }
 
-    private Scale some() {
+    private Scale randomScale() {
         return Scale.builder()
                 .unit(ScaleUnit.PERCENT)
                 .value(random.nextInt(5) * 25.0)
@@ -90,10 +90,10 @@ final class TaskSetWork {
 
     private void begin(Runnable then) {
         var request = CreateTaskSetRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .taskDefinition(name)
-                .scale(some())
+                .scale(randomScale())
                 .build();
         user.call(request, CreateTaskSetResponse.class, result -> {
             if (result instanceof Result.Done<CreateTaskSetResponse>(var created)) {
@@ -106,18 +106,18 @@ final class TaskSetWork {
 
     private void scale(String set, Runnable then) {
         var request = UpdateTaskSetRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .taskSet(set)
-                .scale(some())
+                .scale(randomScale())
                 .build();
         user.call(request, UpdateTaskSetResponse.class, _ -> then.run());
     }
 
     /** Makes the task set primary, and deletes the previous one. */
-    private void lead(String set, Runnable then) {
+    private void promote(String set, Runnable then) {
         var request = UpdateServicePrimaryTaskSetRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .primaryTaskSet(set)
                 .build();
@@ -137,7 +137,7 @@ final class TaskSetWork {
 
     private void delete(String set, Runnable then) {
         var request = DeleteTaskSetRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .service(name)
                 .taskSet(set)
                 .force(random.nextBoolean())

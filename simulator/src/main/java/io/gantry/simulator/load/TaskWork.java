@@ -21,14 +21,14 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionResponse;
 /** Runs, lists, stops, protects and describes tasks, including those of other users. */
 final class TaskWork {
     private final User user;
-    private final Clients all;
+    private final UserContext context;
     private final SplittableRandom random;
     private final List<String> seen = new ArrayList<>();
     private int runs;
 
-    TaskWork(User user, Clients context) {
+    TaskWork(User user, UserContext context) {
         this.user = user;
-        this.all = context;
+        this.context = context;
         this.random = user.random();
     }
 
@@ -52,10 +52,10 @@ final class TaskWork {
 
     private void run(Runnable then) {
         int count = 1 + random.nextInt(5);
-        List<Tag> tags = Wishes.ofTask(random);
-        int maxTasks = count * (1 + Wishes.retries(tags));
+        List<Tag> tags = RequestGenerator.taskTags(random);
+        int maxTasks = count * (1 + RequestGenerator.retries(tags));
         var request = RunTaskRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .taskDefinition(user.name() + "-job")
                 .count(count)
                 .networkConfiguration(Subnets.of(user.name() + "-job"))
@@ -71,7 +71,7 @@ final class TaskWork {
     }
 
     private void list(Runnable then) {
-        var request = ListTasksRequest.builder().cluster(all.cluster()).build();
+        var request = ListTasksRequest.builder().cluster(context.cluster()).build();
         user.call(request, ListTasksResponse.class, result -> {
             if (result instanceof Client.Result.Done<ListTasksResponse>(var found)) {
                 seen.clear();
@@ -87,7 +87,7 @@ final class TaskWork {
 
     private void stop(Runnable then) {
         var request = StopTaskRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .task(any())
                 .reason("enough")
                 .build();
@@ -96,7 +96,7 @@ final class TaskWork {
 
     private void protect(Runnable then) {
         var request = UpdateTaskProtectionRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .tasks(any())
                 .protectionEnabled(random.nextBoolean())
                 .expiresInMinutes(1 + random.nextInt(3))
@@ -106,7 +106,7 @@ final class TaskWork {
 
     private void describe(Runnable then) {
         var request = DescribeTasksRequest.builder()
-                .cluster(all.cluster())
+                .cluster(context.cluster())
                 .tasks(any())
                 .build();
         user.call(request, DescribeTasksResponse.class, _ -> then.run());

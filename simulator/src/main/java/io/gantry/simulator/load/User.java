@@ -1,8 +1,8 @@
 package io.gantry.simulator.load;
 
 import io.gantry.simulator.load.Client.Result;
-import io.gantry.simulator.time.Agenda;
-import io.gantry.simulator.time.Rhythm;
+import io.gantry.simulator.time.BusyPeriods;
+import io.gantry.simulator.time.EventQueue;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -10,10 +10,10 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** A simulated user, who runs one random operation at a time with pauses in between. */
 public final class User {
-    private static final int SHORTEST_MILLIS = 200;
+    private static final int MIN_PAUSE_MILLIS = 200;
 
     private final int number;
-    private final Clients all;
+    private final UserContext context;
     private final Client client;
     private final SplittableRandom random;
     private final ServiceWork services;
@@ -21,13 +21,13 @@ public final class User {
     private final TaskSetWork sets;
     private final TaskWork tasks;
     private final MachineWork machines;
-    private final NoteWork notes;
+    private final TagWork tags;
     private final int thinkMillis;
-    private boolean tired;
+    private boolean ended;
 
-    User(int number, Clients context, Duration thinkTime, SplittableRandom random) {
+    User(int number, UserContext context, Duration thinkTime, SplittableRandom random) {
         this.number = number;
-        this.all = context;
+        this.context = context;
         this.random = random;
         this.client = new Client(context.world(), name(), random.split());
         this.thinkMillis = Math.toIntExact(thinkTime.toMillis());
@@ -36,7 +36,7 @@ public final class User {
         this.sets = new TaskSetWork(this, context);
         this.tasks = new TaskWork(this, context);
         this.machines = new MachineWork(this, context);
-        this.notes = new NoteWork(this, context);
+        this.tags = new TagWork(this, context);
     }
 
     int number() {
@@ -51,34 +51,34 @@ public final class User {
         return random;
     }
 
-    private Agenda agenda() {
-        return all.world().agenda();
+    private EventQueue eventQueue() {
+        return context.world().eventQueue();
     }
 
     /** Schedules the next operation, after a pause or in the next busy period. */
     void begin() {
-        if (Rhythm.isBusy(agenda().nowNanos())) {
-            agenda().after(pause(), this::work);
+        if (BusyPeriods.isBusy(eventQueue().nowNanos())) {
+            eventQueue().after(pause(), this::work);
         } else {
-            services.leave(() -> daemons.leave(() -> sets.leave(this::comeBack)));
+            services.prepareForIdle(() -> daemons.prepareForIdle(() -> sets.prepareForIdle(this::awaitBusyPeriod)));
         }
     }
 
-    private void comeBack() {
-        agenda().at(Rhythm.nextBusyNanos(agenda().nowNanos()) + pause(), this::work);
+    private void awaitBusyPeriod() {
+        eventQueue().at(BusyPeriods.nextBusyNanos(eventQueue().nowNanos()) + pause(), this::work);
     }
 
     private long pause() {
-        return (SHORTEST_MILLIS + random.nextInt(2 * thinkMillis)) * 1_000_000L;
+        return (MIN_PAUSE_MILLIS + random.nextInt(2 * thinkMillis)) * 1_000_000L;
     }
 
     /** Starts no further operations. */
     void end() {
-        tired = true;
+        ended = true;
     }
 
     private void work() {
-        if (tired) {
+        if (ended) {
             return;
         }
         Runnable next = this::begin;
@@ -90,7 +90,7 @@ public final class User {
         } else if (draw < 52) {
             sets.work(next);
         } else if (draw < 65) {
-            notes.work(next);
+            tags.work(next);
         } else if (draw < 90) {
             tasks.work(next);
         } else {
@@ -101,17 +101,17 @@ public final class User {
     /** Calls an operation and traces its result. */
     <T extends SdkPojo> void call(SdkPojo request, Class<T> response, Consumer<Result<T>> then) {
         client.call(request, response, result -> {
-            all.diary().accept(name() + ": " + words(request) + ": " + words(result));
+            context.trace().accept(name() + ": " + describe(request) + ": " + describe(result));
             then.accept(result);
         });
     }
 
-    private static String words(SdkPojo request) {
+    private static String describe(SdkPojo request) {
         String text = request.toString();
         return text.substring(0, Math.min(text.length(), 160)).replace("Request(", "(");
     }
 
-    private static String words(Result<?> result) {
+    private static String describe(Result<?> result) {
         return switch (result) {
             case Result.Done<?> _ -> "done";
             case Result.Refused<?>(var error, var message) -> error + ", " + message;

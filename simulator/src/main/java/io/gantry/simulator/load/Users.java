@@ -34,7 +34,7 @@ public final class Users {
             AnswersAgree answers,
             Consumer<String> trace) {
         this.world = world;
-        var context = new Clients(world, cluster, promises, answers, trace);
+        var context = new UserContext(world, cluster, promises, answers, trace);
         for (int i = 1; i <= count; i++) {
             users.add(new User(i, context, thinkTime, random.split()));
         }

@@ -2,7 +2,7 @@ package io.gantry.simulator.log;
 
 import io.gantry.control.kernel.state.Transition;
 import io.gantry.simulator.net.Network;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes of a control plane that keep one log, and the network between them. */
 public final class Group {
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final Network network;
     private final List<String> ids;
     private final Map<String, LogNode> running = new TreeMap<>();
-    private final SharedOutcomes outcomes = new SharedOutcomes();
-    private final Vows vows = new Vows();
+    private final OutcomeCache outcomes = new OutcomeCache();
+    private final RaftInvariants invariants = new RaftInvariants();
 
     /**
      * Creates a group with no running node.
      *
      * @param ids of its nodes
      */
-    public Group(Agenda eventQueue, Network network, List<String> ids) {
-        this.agenda = eventQueue;
+    public Group(EventQueue eventQueue, Network network, List<String> ids) {
+        this.eventQueue = eventQueue;
         this.network = network;
         this.ids = List.copyOf(ids);
     }
@@ -43,12 +43,12 @@ public final class Group {
         return running.get(id);
     }
 
-    Agenda agenda() {
-        return agenda;
+    EventQueue eventQueue() {
+        return eventQueue;
     }
 
-    Vows vows() {
-        return vows;
+    RaftInvariants invariants() {
+        return invariants;
     }
 
     /** The transition function for one incarnation of a node. */

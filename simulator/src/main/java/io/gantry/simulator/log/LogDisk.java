@@ -1,7 +1,7 @@
 package io.gantry.simulator.log;
 
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * prefix of the pending writes remains.
  */
 public final class LogDisk {
-    private static final long USUAL_NANOS = 500_000;
+    private static final long DEFAULT_DELAY_NANOS = 500_000;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final SplittableRandom random;
     private final Records records = new Records();
     private List<Write> waiting = new ArrayList<>();
     private List<Write> underWay = List.of();
-    private Agenda.@Nullable Entry flush;
-    private long delayNanos = USUAL_NANOS;
+    private EventQueue.@Nullable Entry flush;
+    private long delayNanos = DEFAULT_DELAY_NANOS;
     private boolean full;
     private long term;
     private @Nullable String vote;
@@ -29,8 +29,8 @@ public final class LogDisk {
     /** A write, and the callback for when it is durable. */
     private record Write(Runnable change, Runnable done) {}
 
-    public LogDisk(Agenda eventQueue, SplittableRandom random) {
-        this.agenda = eventQueue;
+    public LogDisk(EventQueue eventQueue, SplittableRandom random) {
+        this.eventQueue = eventQueue;
         this.random = random;
     }
 
@@ -43,7 +43,7 @@ public final class LogDisk {
 
     /** Sets the average duration of a flush; 0 restores the default. */
     public void delay(long nanos) {
-        delayNanos = nanos == 0 ? USUAL_NANOS : nanos;
+        delayNanos = nanos == 0 ? DEFAULT_DELAY_NANOS : nanos;
     }
 
     /** Sets whether the disk is full. */
@@ -116,7 +116,7 @@ public final class LogDisk {
     }
 
     /** Calls {@code done} when everything written so far is durable. */
-    void settle(Runnable done) {
+    void whenDurable(Runnable done) {
         if (waiting.isEmpty() && underWay.isEmpty()) {
             done.run();
         } else {
@@ -134,7 +134,7 @@ public final class LogDisk {
     private void begin() {
         underWay = waiting;
         waiting = new ArrayList<>();
-        flush = agenda.after(delayNanos / 2 + random.nextLong(delayNanos + 1), this::end);
+        flush = eventQueue.after(delayNanos / 2 + random.nextLong(delayNanos + 1), this::end);
     }
 
     private void end() {

@@ -17,8 +17,8 @@ import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
-import io.gantry.simulator.log.Lane.Answer;
-import io.gantry.simulator.log.Lane.Submitted;
+import io.gantry.simulator.log.SimulatedProposer.Answer;
+import io.gantry.simulator.log.SimulatedProposer.Submitted;
 import io.gantry.simulator.time.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,26 +40,26 @@ import org.apache.commons.compress.utils.SeekableInMemoryByteChannel;
 
 /**
  * The log of one incarnation of a node. The replicated state and the read barrier are those of real nodes;
- * {@link Member} replicates the entries.
+ * {@link RaftMember} replicates the entries.
  */
 public final class LogNode implements CommandLog, Replica {
-    private static final Duration BOUND = Duration.ofMillis(4_500);
-    private static final int LANES = 2;
+    private static final Duration TIMEOUT = Duration.ofMillis(4_500);
+    private static final int PROPOSERS = 2;
 
     private final String id;
     private final Group group;
     private final Program program;
     private final Limits limits;
-    private final Onlooker onlooker;
+    private final ApplyObserver observer;
     private final Timers loop;
-    private final ReplicatedState copy;
+    private final ReplicatedState replicated;
     private final LogClock clock;
     private final AppliedIndex applied;
     private final ReadBarrier barrier;
-    private final Member member;
+    private final RaftMember raftMember;
     private final Queue<Submitted> queue = new ArrayDeque<>();
-    private final List<Lane> lanes = new ArrayList<>();
-    private final Map<Long, Asked> waiting = new TreeMap<>();
+    private final List<SimulatedProposer> proposers = new ArrayList<>();
+    private final Map<Long, PendingBatch> waiting = new TreeMap<>();
     private final List<Consumer<Role>> roleListeners = new ArrayList<>();
     private Role role = new Role(0, "", false);
 
@@ -73,14 +73,14 @@ public final class LogNode implements CommandLog, Replica {
 
     /** Observes the entries that this node applies. */
     @FunctionalInterface
-    public interface Onlooker {
+    public interface ApplyObserver {
 
         /** An entry has been applied; {@code done} has a state for each of its commands, or none. */
         void applied(String node, List<Command> commands, Applied done);
     }
 
     /** A batch that this node has appended, and the callback for its answer. */
-    private record Asked(Batch batch, Consumer<Answer> answer) {
+    private record PendingBatch(Batch batch, Consumer<Answer> answer) {
 
         /** Leadership has changed, so the outcome of the batch is unknown. */
         void lost(String leader) {
@@ -96,25 +96,25 @@ public final class LogNode implements CommandLog, Replica {
             LogDisk disk,
             Limits limits,
             SplittableRandom random,
-            Onlooker observer) {
+            ApplyObserver observer) {
         this.id = id;
         this.group = group;
         this.program = program;
         this.limits = limits;
         this.loop = program.loop();
-        this.copy = new ReplicatedState(Release.OWN, group.transition());
+        this.replicated = new ReplicatedState(Release.OWN, group.transition());
         this.clock = new LogClock(program.host().clock());
         this.applied = new AppliedIndex(loop);
-        this.onlooker = observer;
-        group.vows().join(id, disk);
+        this.observer = observer;
+        group.invariants().join(id, disk);
         SnapshotImage image = disk.image();
         if (image != null) {
             restore(image);
         }
-        this.member = new Member(id, group.ids(), new Outlet(), disk, program, random.split());
-        this.barrier = new ReadBarrier(loop, program.host().clock(), new Ballot(), applied, BOUND);
-        for (int i = 0; i < LANES; i++) {
-            lanes.add(new Lane(this, loop, queue, new UUID(random.nextLong(), random.nextLong())));
+        this.raftMember = new RaftMember(id, group.ids(), new RaftCallbacks(), disk, program, random.split());
+        this.barrier = new ReadBarrier(loop, program.host().clock(), new GroupVoters(), applied, TIMEOUT);
+        for (int i = 0; i < PROPOSERS; i++) {
+            proposers.add(new SimulatedProposer(this, loop, queue, new UUID(random.nextLong(), random.nextLong())));
         }
     }
 
@@ -122,7 +122,7 @@ public final class LogNode implements CommandLog, Replica {
     public void start() {
         group.add(this);
         program.onEnd(() -> group.remove(this));
-        member.start();
+        raftMember.start();
     }
 
     public String id() {
@@ -132,7 +132,7 @@ public final class LogNode implements CommandLog, Replica {
     /** Its id and Raft status. */
     @Override
     public String toString() {
-        return id + ": " + member;
+        return id + ": " + raftMember;
     }
 
     Program program() {
@@ -149,27 +149,27 @@ public final class LogNode implements CommandLog, Replica {
     }
 
     String leader() {
-        return member.leader();
+        return raftMember.leader();
     }
 
-    private final class Outlet implements Member.Outlet {
+    private final class RaftCallbacks implements RaftMember.Callbacks {
 
         @Override
         public void send(String to, Message message) {
-            group.vows().sent(to, message);
-            group.send(id, to, node -> node.member.receive(message));
+            group.invariants().sent(to, message);
+            group.send(id, to, node -> node.raftMember.receive(message));
         }
 
         @Override
         public void apply(LogRecord entry) {
-            group.vows().applied(entry);
+            group.invariants().applied(entry);
             LogNode.this.apply(entry);
         }
 
         @Override
         public void install(SnapshotImage image) {
             restore(image);
-            copy.tellRestored();
+            replicated.tellRestored();
         }
 
         @Override
@@ -179,7 +179,7 @@ public final class LogNode implements CommandLog, Replica {
 
         @Override
         public SnapshotImage image(long term, long index) {
-            return copy.image(term, index);
+            return replicated.image(term, index);
         }
     }
 
@@ -188,8 +188,8 @@ public final class LogNode implements CommandLog, Replica {
         try {
             var bytes = new ByteArrayOutputStream();
             image.writeTo(bytes);
-            copy.restore("of " + id, new SeekableInMemoryByteChannel(bytes.toByteArray()));
-            clock.seen(copy.state().nowMillis());
+            replicated.restore("of " + id, new SeekableInMemoryByteChannel(bytes.toByteArray()));
+            clock.seen(replicated.state().nowMillis());
             applied.set(image.index());
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
@@ -198,42 +198,42 @@ public final class LogNode implements CommandLog, Replica {
 
     private void apply(LogRecord entry) {
         Batch batch = entry.batch();
-        Asked pending = waiting.remove(entry.index());
+        PendingBatch pending = waiting.remove(entry.index());
         if (pending != null && !pending.batch().equals(batch)) {
-            pending.lost(member.leader());
+            pending.lost(raftMember.leader());
             pending = null;
         }
         if (batch == null) {
             applied.set(entry.index());
             return;
         }
-        Applied done = copy.apply(batch, entry.entry());
-        clock.seen(copy.state().nowMillis());
+        Applied done = replicated.apply(batch, entry.entry());
+        clock.seen(replicated.state().nowMillis());
         applied.set(entry.index());
-        copy.tell(done);
-        onlooker.applied(id, entry.entry().commands(), done);
+        replicated.tell(done);
+        observer.applied(id, entry.entry().commands(), done);
         if (pending != null) {
             pending.answer().accept(new Answer(entry.index(), done.replies(), id));
         }
-        if (member.length() >= limits.snapshot() + limits.slack()) {
+        if (raftMember.length() >= limits.snapshot() + limits.slack()) {
             loop.run(this::compactIfLong);
         }
     }
 
     private void compactIfLong() {
-        if (member.length() >= limits.snapshot() + limits.slack()) {
-            member.compact(limits.slack());
+        if (raftMember.length() >= limits.snapshot() + limits.slack()) {
+            raftMember.compact(limits.slack());
         }
     }
 
     private void follow() {
-        Role now = new Role(member.term(), member.leader(), member.ready());
+        Role now = new Role(raftMember.term(), raftMember.leader(), raftMember.ready());
         if (now.equals(role)) {
             return;
         }
         role = now;
         if (!now.leading() && !waiting.isEmpty()) {
-            List<Asked> all = List.copyOf(waiting.values());
+            List<PendingBatch> all = List.copyOf(waiting.values());
             waiting.clear();
             all.forEach(pending -> pending.lost(now.leader()));
         }
@@ -252,11 +252,11 @@ public final class LogNode implements CommandLog, Replica {
 
     private void take(Batch batch, byte[] bytes, Consumer<Answer> asker) {
         long now = clock.nowMillis();
-        long index = member.append(batch, LogCodec.entry(now, ByteBuffer.wrap(bytes)));
+        long index = raftMember.append(batch, LogCodec.entry(now, ByteBuffer.wrap(bytes)));
         if (index == 0) {
-            asker.accept(new Answer(0, null, member.leader()));
+            asker.accept(new Answer(0, null, raftMember.leader()));
         } else {
-            waiting.put(index, new Asked(batch, asker));
+            waiting.put(index, new PendingBatch(batch, asker));
         }
     }
 
@@ -264,15 +264,15 @@ public final class LogNode implements CommandLog, Replica {
     public CompletableFuture<Committed> submit(Command command) {
         var done = new CompletableFuture<Committed>();
         loop.run(() -> {
-            queue.add(new Submitted(command, nowNanos() + BOUND.toNanos(), done));
-            lanes.forEach(Lane::look);
+            queue.add(new Submitted(command, nowNanos() + TIMEOUT.toNanos(), done));
+            proposers.forEach(SimulatedProposer::sendNext);
         });
         return done;
     }
 
     @Override
     public State state() {
-        return copy.state();
+        return replicated.state();
     }
 
     @Override
@@ -282,7 +282,7 @@ public final class LogNode implements CommandLog, Replica {
 
     @Override
     public CompletableFuture<Void> await(long index) {
-        return applied.await(index, BOUND);
+        return applied.await(index, TIMEOUT);
     }
 
     @Override
@@ -292,7 +292,7 @@ public final class LogNode implements CommandLog, Replica {
 
     @Override
     public void addListener(Listener listener) {
-        copy.addListener(listener);
+        replicated.addListener(listener);
     }
 
     @Override
@@ -305,8 +305,8 @@ public final class LogNode implements CommandLog, Replica {
         roleListeners.add(listener);
     }
 
-    private final class Ballot implements Voters {
-        private final Roll roll = new AllMembers(group.ids());
+    private final class GroupVoters implements Voters {
+        private final Roll roll = new AllRaftMembers(group.ids());
 
         @Override
         public String self() {
@@ -326,7 +326,7 @@ public final class LogNode implements CommandLog, Replica {
         @Override
         public CompletableFuture<LogTip> tipOf(String node) {
             var tip = new CompletableFuture<LogTip>();
-            loop.after(BOUND, () -> tip.completeExceptionally(new LogUnavailable("no answer")));
+            loop.after(TIMEOUT, () -> tip.completeExceptionally(new LogUnavailable("no answer")));
             group.send(id, node, other -> {
                 LogTip told = other.ownTip();
                 group.send(node, id, _ -> tip.complete(told));
@@ -336,10 +336,10 @@ public final class LogNode implements CommandLog, Replica {
     }
 
     private LogTip ownTip() {
-        return new LogTip(member.lastTerm(), member.lastCommand(), -1, 0);
+        return new LogTip(raftMember.lastTerm(), raftMember.lastCommand(), -1, 0);
     }
 
-    private record AllMembers(List<String> ids) implements Voters.Roll {
+    private record AllRaftMembers(List<String> ids) implements Voters.Roll {
 
         @Override
         public boolean isMajority(Set<String> nodes) {

@@ -15,10 +15,10 @@ sealed interface Message {
      *
      * @param preVote whether it only asks if the vote would be granted
      */
-    record AskVote(String from, long term, long lastTerm, long lastIndex, boolean trial) implements Message {}
+    record RequestVote(String from, long term, long lastTerm, long lastIndex, boolean preVote) implements Message {}
 
     /** Answers; {@code term} is the one that was asked for, or a later one that the voter knows. */
-    record Vote(String from, long term, boolean granted, boolean trial) implements Message {}
+    record Vote(String from, long term, boolean granted, boolean preVote) implements Message {}
 
     /** Entries after a certain one, and how far the log is committed. Without entries, a heartbeat. */
     record Append(

@@ -1,24 +1,24 @@
 package io.gantry.simulator.net;
 
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * The simulated network. It delays, reorders, loses and duplicates messages according to its {@link Weather}, and drops
- * them on links that are cut, in one direction or both.
+ * The simulated network. It delays, reorders, loses and duplicates messages according to its {@link Conditions}, and
+ * drops them on links that are cut, in one direction or both.
  */
 public final class Network {
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final SplittableRandom random;
 
     /** How many faults cut each link; it works again when all have healed. */
-    private final Map<Way, Integer> cuts = new HashMap<>();
+    private final Map<Link, Integer> cuts = new HashMap<>();
 
-    private Weather weather = Weather.FAIR;
+    private Conditions conditions = Conditions.NORMAL;
 
-    private record Way(String from, String to) {}
+    private record Link(String from, String to) {}
 
     /**
      * The network's latency and error rates.
@@ -28,30 +28,30 @@ public final class Network {
      * @param lost share of messages that never arrive
      * @param doubled share of messages that arrive twice
      */
-    public record Weather(long delayNanos, double spikes, double lost, double doubled) {
-        public static final Weather FAIR = new Weather(300_000, 0.001, 0, 0);
+    public record Conditions(long delayNanos, double spikes, double lost, double doubled) {
+        public static final Conditions NORMAL = new Conditions(300_000, 0.001, 0, 0);
     }
 
-    public Network(Agenda eventQueue, SplittableRandom random) {
-        this.agenda = eventQueue;
+    public Network(EventQueue eventQueue, SplittableRandom random) {
+        this.eventQueue = eventQueue;
         this.random = random;
     }
 
-    public boolean isFair() {
-        return weather.equals(Weather.FAIR);
+    public boolean isNormal() {
+        return conditions.equals(Conditions.NORMAL);
     }
 
-    public void weather(Weather next) {
-        weather = next;
+    public void conditions(Conditions next) {
+        conditions = next;
     }
 
     /** Cuts the link in one direction only. */
     public void cut(String from, String to) {
-        cuts.merge(new Way(from, to), 1, Integer::sum);
+        cuts.merge(new Link(from, to), 1, Integer::sum);
     }
 
     public void heal(String from, String to) {
-        cuts.computeIfPresent(new Way(from, to), (_, count) -> count == 1 ? null : count - 1);
+        cuts.computeIfPresent(new Link(from, to), (_, count) -> count == 1 ? null : count - 1);
     }
 
     public void healAll() {
@@ -59,17 +59,17 @@ public final class Network {
     }
 
     public boolean passes(String from, String to) {
-        return cuts.isEmpty() || !cuts.containsKey(new Way(from, to));
+        return cuts.isEmpty() || !cuts.containsKey(new Link(from, to));
     }
 
     boolean isLossy() {
-        return weather.lost() > 0 && random.nextDouble() < weather.lost();
+        return conditions.lost() > 0 && random.nextDouble() < conditions.lost();
     }
 
     long delayNanos() {
-        long average = weather.delayNanos();
+        long average = conditions.delayNanos();
         long delay = average / 2 + random.nextLong(average + 1);
-        return random.nextDouble() < weather.spikes() ? delay * (1 + random.nextInt(100)) : delay;
+        return random.nextDouble() < conditions.spikes() ? delay * (1 + random.nextInt(100)) : delay;
     }
 
     /** Sends a datagram, which is not retransmitted if it is lost. */
@@ -77,9 +77,9 @@ public final class Network {
         if (isLossy()) {
             return;
         }
-        agenda.after(delayNanos(), () -> arrive(from, to, arrival));
-        if (weather.doubled() > 0 && random.nextDouble() < weather.doubled()) {
-            agenda.after(delayNanos(), () -> arrive(from, to, arrival));
+        eventQueue.after(delayNanos(), () -> arrive(from, to, arrival));
+        if (conditions.doubled() > 0 && random.nextDouble() < conditions.doubled()) {
+            eventQueue.after(delayNanos(), () -> arrive(from, to, arrival));
         }
     }
 
@@ -91,6 +91,6 @@ public final class Network {
 
     /** Opens one direction of a connection. */
     public Stream stream(String from, String to) {
-        return new Stream(this, agenda, from, to);
+        return new Stream(this, eventQueue, from, to);
     }
 }

@@ -1,6 +1,6 @@
 package io.gantry.simulator.net;
 
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -10,27 +10,27 @@ import java.util.Queue;
  */
 public final class Stream {
     private static final long RESEND_NANOS = 200_000_000;
-    private static final long LONGEST_RESEND_NANOS = 10_000_000_000L;
+    private static final long MAX_RESEND_NANOS = 10_000_000_000L;
 
     private final Network network;
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final String from;
     private final String to;
     private final Queue<Runnable> stuck = new ArrayDeque<>();
     private long latestNanos;
     private boolean closed;
 
-    Stream(Network network, Agenda eventQueue, String from, String to) {
+    Stream(Network network, EventQueue eventQueue, String from, String to) {
         this.network = network;
-        this.agenda = eventQueue;
+        this.eventQueue = eventQueue;
         this.from = from;
         this.to = to;
     }
 
     public void send(Runnable arrival) {
         long delay = network.delayNanos() + (network.isLossy() ? RESEND_NANOS : 0);
-        latestNanos = Math.max(latestNanos, agenda.nowNanos() + delay);
-        agenda.at(latestNanos, () -> arrive(arrival));
+        latestNanos = Math.max(latestNanos, eventQueue.nowNanos() + delay);
+        eventQueue.at(latestNanos, () -> arrive(arrival));
     }
 
     private void arrive(Runnable arrival) {
@@ -43,14 +43,14 @@ public final class Stream {
         }
         stuck.add(arrival);
         if (stuck.size() == 1) {
-            agenda.after(RESEND_NANOS, () -> resend(RESEND_NANOS));
+            eventQueue.after(RESEND_NANOS, () -> resend(RESEND_NANOS));
         }
     }
 
     private void resend(long pauseNanos) {
         if (!closed && !network.passes(from, to)) {
-            long next = Math.min(2 * pauseNanos, LONGEST_RESEND_NANOS);
-            agenda.after(next, () -> resend(next));
+            long next = Math.min(2 * pauseNanos, MAX_RESEND_NANOS);
+            eventQueue.after(next, () -> resend(next));
             return;
         }
         while (!closed && !stuck.isEmpty()) {

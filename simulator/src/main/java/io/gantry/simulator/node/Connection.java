@@ -63,7 +63,7 @@ final class Connection implements Socket {
         ControlNode node = world.node(uri.getHost());
         Program program = node == null ? null : node.program();
         if (node == null || program == null) {
-            tellClient("connection refused");
+            closeClient("connection refused");
             return;
         }
         server = program;
@@ -76,10 +76,10 @@ final class Connection implements Socket {
         if (uri.getPath().startsWith("/tcs")) {
             String instance = query.getOrDefault("containerInstance", "");
             var id = WorkerId.parse(instance.substring(instance.lastIndexOf('/') + 1));
-            var reporter = new Reporter(world.beginning().realm().home(), id);
+            var reporter = new Reporter(world.initialConditions().identity().home(), id);
             frames = frame -> telemetry(logic, reporter, frame);
             opened();
-            beat(program);
+            sendHeartbeat(program);
             return;
         }
         var agent = new AgentVersion(query.get("agentVersion"), query.get("agentHash"), null);
@@ -91,7 +91,7 @@ final class Connection implements Socket {
     private void open(EcsModule logic, @Nullable Connected connected, @Nullable Throwable failure) {
         if (connected == null) {
             Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
-            tellClient("refused: " + why);
+            closeClient("refused: " + why);
             return;
         }
         if (closed) {
@@ -129,10 +129,10 @@ final class Connection implements Socket {
         }
     }
 
-    private void beat(Program program) {
+    private void sendHeartbeat(Program program) {
         if (!closed && program.alive()) {
             toClient(TcsCodec.encode(new TcsMessage.HeartbeatMessage(true)));
-            world.agenda().after(HEARTBEAT_NANOS, () -> program.act(() -> beat(program)));
+            world.eventQueue().after(HEARTBEAT_NANOS, () -> program.act(() -> sendHeartbeat(program)));
         }
     }
 
@@ -145,7 +145,7 @@ final class Connection implements Socket {
 
         @Override
         public void send(AcsMessage message) {
-            stops(message).forEach(arn -> world.observer().toldToStop(arn.substring(arn.lastIndexOf('/') + 1)));
+            stops(message).forEach(arn -> world.observer().stopRequested(arn.substring(arn.lastIndexOf('/') + 1)));
             toClient(AcsCodec.encode(message));
         }
 
@@ -169,11 +169,11 @@ final class Connection implements Socket {
 
         @Override
         public void close(String reason) {
-            tellClient("closed by the other side: " + reason);
+            closeClient("closed by the other side: " + reason);
         }
     }
 
-    private void tellClient(String why) {
+    private void closeClient(String why) {
         down.send(() -> {
             if (!closed) {
                 end();
@@ -198,7 +198,7 @@ final class Connection implements Socket {
             ControlNode node = world.node(uri.getHost());
             if (node != null && node.runs()) {
                 // Its machine is back and knows of no such connection.
-                tellClient("connection reset");
+                closeClient("connection reset");
             }
         }
     }
@@ -223,7 +223,7 @@ final class Connection implements Socket {
     }
 
     private void clientDied() {
-        if (client.vanished()) {
+        if (client.diedSilently()) {
             end();
         } else {
             close();
@@ -232,8 +232,8 @@ final class Connection implements Socket {
 
     private void serverDied() {
         Program program = server;
-        if (program != null && !program.vanished()) {
-            tellClient("connection reset");
+        if (program != null && !program.diedSilently()) {
+            closeClient("connection reset");
         }
     }
 }

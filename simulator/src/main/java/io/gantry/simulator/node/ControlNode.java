@@ -38,7 +38,7 @@ import software.amazon.awssdk.core.SdkPojo;
 /** The machine of a node, across restarts. It runs the classes of real nodes. */
 public final class ControlNode {
     /** The identity of new installations. */
-    public static final InstallationIdentity REALM = new InstallationIdentity(
+    public static final InstallationIdentity DEFAULT_IDENTITY = new InstallationIdentity(
             "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
 
     private final Host host;
@@ -46,22 +46,23 @@ public final class ControlNode {
     private final World world;
     private final SplittableRandom random;
     private final LogNode.Limits limits;
-    private @Nullable Life life;
+    private @Nullable Incarnation incarnation;
 
     /**
      * One run of the node's process, from start to exit.
      *
      * @param program the process, which can be killed or paused
      */
-    private record Life(Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, NodeContext context) {}
+    private record Incarnation(
+            Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, NodeContext context) {}
 
     public ControlNode(World world, String id, LogNode.Limits limits, SplittableRandom random) {
         this.world = world;
         this.random = random;
         this.limits = limits;
-        this.host = new Host(id, world.agenda(), random.split());
-        this.disk = new LogDisk(world.agenda(), random.split());
-        ClusterState first = world.beginning().state();
+        this.host = new Host(id, world.eventQueue(), random.split());
+        this.disk = new LogDisk(world.eventQueue(), random.split());
+        ClusterState first = world.initialConditions().state();
         if (first.realm() != null) {
             disk.begin(SnapshotImage.beginningWith(first.state()));
         }
@@ -81,23 +82,23 @@ public final class ControlNode {
 
     /** The node's log while it runs; null while it does not. */
     public @Nullable LogNode log() {
-        return life == null ? null : life.log();
+        return incarnation == null ? null : incarnation.log();
     }
 
     @Nullable Program program() {
-        return life == null ? null : life.program();
+        return incarnation == null ? null : incarnation.program();
     }
 
     @Nullable NodeContext context() {
-        return life == null ? null : life.context();
+        return incarnation == null ? null : incarnation.context();
     }
 
     EcsModule logic() {
         return running().logic().ecs();
     }
 
-    private Life running() {
-        Life current = life;
+    private Incarnation running() {
+        Incarnation current = incarnation;
         if (current == null) {
             throw new IllegalStateException(id() + " does not run");
         }
@@ -105,18 +106,18 @@ public final class ControlNode {
     }
 
     public boolean runs() {
-        return life != null;
+        return incarnation != null;
     }
 
     /** Starts the node, unless it runs or its disk is full. */
     public void start() {
-        if (life != null || disk.isFull()) {
+        if (incarnation != null || disk.isFull()) {
             return;
         }
         var program = new Program(host, world::bug);
         Group group = world.group();
         var log = new LogNode(id(), group, program, disk, limits, random.split(), world.observer());
-        LiveStore live = world.board().join(id());
+        LiveStore live = world.liveStore().join(id());
         program.onEnd(live::close);
         SplittableRandom own = random.split();
         var loops = new NodeContext.Loops(program.loop(), program.loop(), program.loop());
@@ -131,7 +132,7 @@ public final class ControlNode {
                 ids,
                 own,
                 loops,
-                world.strands(),
+                world.coroutines(),
                 world.storage(),
                 Keyring.inMemory());
         NodeLogic logic = NodeLogic.start(
@@ -139,12 +140,12 @@ public final class ControlNode {
                 log.clock(),
                 () -> CompletableFuture.completedFuture(Release.OWN.level()),
                 new Choices(
-                        world.beginning()::realm,
+                        world.initialConditions()::identity,
                         world.policy(),
                         new EcsModule.Settings(
                                 new Addresses(id()),
                                 world.hooks(),
-                                world.beginning().hooks(),
+                                world.initialConditions().hooks(),
                                 false,
                                 world.provider()),
                         DocumentFetcher.OFFLINE,
@@ -156,7 +157,7 @@ public final class ControlNode {
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());
-        life = new Life(program, log, logic, dispatcher, context);
+        incarnation = new Incarnation(program, log, logic, dispatcher, context);
         log.start();
     }
 
@@ -184,13 +185,13 @@ public final class ControlNode {
 
     /** The machine loses power, and with it writes that are not yet durable. */
     public void losePower() {
-        end(Program::vanish, true);
+        end(Program::killSilently, true);
     }
 
     private void end(Consumer<Program> how, boolean power) {
-        Life last = life;
+        Incarnation last = incarnation;
         if (last != null) {
-            life = null;
+            incarnation = null;
             how.accept(last.program());
             disk.crash(power);
         }
@@ -198,7 +199,7 @@ public final class ControlNode {
 
     /** SIGSTOP of the node, and SIGCONT. */
     public void pause(boolean now) {
-        Life current = life;
+        Incarnation current = incarnation;
         if (current != null) {
             if (now) {
                 current.program().pause();
@@ -210,17 +211,17 @@ public final class ControlNode {
 
     /** Calls an operation of any service on this node, without the network. */
     public CompletableFuture<SdkPojo> call(SdkPojo request) {
-        Life current = running();
+        Incarnation current = running();
         return CompletableFuture.supplyAsync(
                 () -> dispatcher(new ApiCatalog(current.logic().modules()).apis())
                         .call(Identity.ANONYMOUS, request, Map.of()),
-                body -> current.program().act(() -> world.strands().begin(current.program(), body)));
+                body -> current.program().act(() -> world.coroutines().begin(current.program(), body)));
     }
 
     /** Handles a request that has arrived; the answer may never come. */
     void serve(HttpRequest request, Consumer<HttpReply> answer) {
-        Life current = running();
+        Incarnation current = running();
         Runnable dispatch = () -> answer.accept(current.dispatcher().dispatch(request));
-        current.program().act(() -> world.strands().begin(current.program(), dispatch));
+        current.program().act(() -> world.coroutines().begin(current.program(), dispatch));
     }
 }

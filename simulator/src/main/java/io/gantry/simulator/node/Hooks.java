@@ -1,7 +1,7 @@
 package io.gantry.simulator.node;
 
 import io.gantry.control.services.ecs.controller.Webhooks;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import java.net.URI;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -11,23 +11,23 @@ import java.util.concurrent.CompletableFuture;
  * and sometimes answer IN_PROGRESS first.
  */
 final class Hooks implements Webhooks {
-    private static final long LONGEST_NANOS = 2_000_000_000L;
-    private static final double BUSY = 0.3;
+    private static final long MAX_LATENCY_NANOS = 2_000_000_000L;
+    private static final double IN_PROGRESS_PROBABILITY = 0.3;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final SplittableRandom random;
 
-    Hooks(Agenda eventQueue, SplittableRandom random) {
-        this.agenda = eventQueue;
+    Hooks(EventQueue eventQueue, SplittableRandom random) {
+        this.eventQueue = eventQueue;
         this.random = random;
     }
 
     @Override
     public CompletableFuture<Answer> call(URI target, String payload) {
         var answer = new CompletableFuture<Answer>();
-        String status = random.nextDouble() < BUSY ? "IN_PROGRESS" : verdict(target);
+        String status = random.nextDouble() < IN_PROGRESS_PROBABILITY ? "IN_PROGRESS" : verdict(target);
         String body = "{\"hookStatus\":\"%s\",\"callBackDelay\":5}".formatted(status);
-        agenda.after(random.nextLong(LONGEST_NANOS), () -> answer.complete(new Answer(200, body)));
+        eventQueue.after(random.nextLong(MAX_LATENCY_NANOS), () -> answer.complete(new Answer(200, body)));
         return answer;
     }
 

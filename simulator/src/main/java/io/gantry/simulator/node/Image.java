@@ -26,7 +26,7 @@ public record Image(
         long healthMillis,
         long sickensMillis) {
 
-    private static final long USUAL_START_MILLIS = 150;
+    private static final long DEFAULT_START_MILLIS = 150;
 
     /** Parses an image's name. */
     public static Image of(@Nullable String full) {
@@ -42,7 +42,7 @@ public record Image(
         }
         return new Image(
                 seconds(traits, "pull", 2),
-                USUAL_START_MILLIS,
+                DEFAULT_START_MILLIS,
                 traits.containsKey("missing"),
                 seconds(traits, "after", 0),
                 Integer.parseInt(traits.getOrDefault("exit", "0")),

@@ -1,6 +1,6 @@
 package io.gantry.simulator.node;
 
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.EventQueue;
 import io.gantry.worker.fence.Fence;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +18,12 @@ final class Lease implements Fence {
     private static final long ROUND_NANOS = 500_000_000;
     private static final long NEVER = -1;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final Consumer<String> kill;
     private final Map<String, Covered> covered = new TreeMap<>();
     private long renewedCentis = NEVER;
     private long renewals;
-    private Agenda.@Nullable Entry watch;
+    private EventQueue.@Nullable Entry watch;
 
     /** A container that ends when its lease does. */
     private record Covered(long leaseMillis, String runtimeId) {}
@@ -33,8 +33,8 @@ final class Lease implements Fence {
      *
      * @param kill ends a container
      */
-    Lease(Agenda eventQueue, Consumer<String> kill) {
-        this.agenda = eventQueue;
+    Lease(EventQueue eventQueue, Consumer<String> kill) {
+        this.eventQueue = eventQueue;
         this.kill = kill;
     }
 
@@ -46,7 +46,7 @@ final class Lease implements Fence {
 
     @Override
     public long stamp() {
-        return agenda.nowNanos() / CENTI_NANOS;
+        return eventQueue.nowNanos() / CENTI_NANOS;
     }
 
     @Override
@@ -79,7 +79,7 @@ final class Lease implements Fence {
                 covered.values().stream().mapToLong(Covered::leaseMillis).min().orElseThrow();
         long leftNanos = Math.max(0, minLeaseMillis - ageMillis()) * 1_000_000;
         long rounds = Math.max(1, leftNanos / ROUND_NANOS);
-        watch = agenda.after(rounds * ROUND_NANOS, this::watchNow);
+        watch = eventQueue.after(rounds * ROUND_NANOS, this::watchNow);
     }
 
     private void watchNow() {

@@ -33,7 +33,7 @@ public final class TargetChecks {
     }
 
     private void check() {
-        world.agenda().after(ROUND_SECONDS * 1_000_000_000L, this::check);
+        world.eventQueue().after(ROUND_SECONDS * 1_000_000_000L, this::check);
         for (LogNode node : world.group().running()) {
             if (node.role().leading() && node.state().get(Targets.TABLE).size() > 0) {
                 check(node);

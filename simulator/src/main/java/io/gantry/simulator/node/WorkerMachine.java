@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * of real workers.
  */
 public final class WorkerMachine {
-    private static final List<String> USUAL_CAPABILITIES = List.of(
+    private static final List<String> DEFAULT_CAPABILITIES = List.of(
             GantryLeaseMessage.CAPABILITY,
             "com.amazonaws.ecs.capability.task-iam-role",
             "ecs.capability.container-health-check",
@@ -38,15 +38,15 @@ public final class WorkerMachine {
     private final Host host;
     private final Kind kind;
     private final SplittableRandom random;
-    private final Engine engine;
+    private final SimulatedContainerEngine containerEngine;
     private final Lease lease;
     private final MemoryJournal journal;
-    private @Nullable Life life;
+    private @Nullable Incarnation incarnation;
     private boolean retired;
     private long silencedUntilMillis = Long.MIN_VALUE;
 
     /** One run of the worker's process, from start to exit. */
-    private record Life(Program program, WorkerLogic logic) {}
+    private record Incarnation(Program program, WorkerLogic logic) {}
 
     /**
      * A machine's cluster, resources and attributes.
@@ -71,7 +71,7 @@ public final class WorkerMachine {
 
         /** A machine with the default capabilities and reserved ports. */
         public Kind(String cluster, Resources total, Map<String, String> attributes) {
-            this(cluster, total, attributes, USUAL_CAPABILITIES, Set.of(HostPort.tcp(22)), List.of());
+            this(cluster, total, attributes, DEFAULT_CAPABILITIES, Set.of(HostPort.tcp(22)), List.of());
         }
     }
 
@@ -81,14 +81,14 @@ public final class WorkerMachine {
         this.kind = kind;
         this.random = random;
         Observer observer = world.observer();
-        engine = new Engine(
-                world.agenda(),
+        containerEngine = new SimulatedContainerEngine(
+                world.eventQueue(),
                 host,
                 random.split(),
-                world.beginning().images(),
-                world.beginning().reportsUsage(),
+                world.initialConditions().images(),
+                world.initialConditions().reportsUsage(),
                 (container, runs) -> observer.container(host.name(), container, runs));
-        lease = new Lease(world.agenda(), engine::kill);
+        lease = new Lease(world.eventQueue(), containerEngine::kill);
         journal = new MemoryJournal("agent-" + host.name(), kind.cluster());
     }
 
@@ -119,7 +119,7 @@ public final class WorkerMachine {
     }
 
     public boolean runs() {
-        return life != null;
+        return incarnation != null;
     }
 
     /**
@@ -128,16 +128,16 @@ public final class WorkerMachine {
      * @param arn of its container instance
      * @param tasks that run there
      */
-    public void inherit(String arn, List<LocalTask> tasks) {
+    public void restore(String arn, List<LocalTask> tasks) {
         journal.save(journal.identity().registeredAs(arn));
         journal.save(AgentState.of(tasks));
         lease.renew(lease.stamp());
-        tasks.forEach(engine::inherit);
+        tasks.forEach(containerEngine::restore);
     }
 
     /** Starts the worker, unless it runs or the machine was removed. */
     public void start() {
-        if (life != null || retired) {
+        if (incarnation != null || retired) {
             return;
         }
         var program = new Program(host, world::bug);
@@ -145,17 +145,17 @@ public final class WorkerMachine {
         world.group().ids().forEach(id -> nodes.add(URI.create("http://" + id + "/")));
         Collections.rotate(nodes, random.nextInt(nodes.size()));
         var logic = new WorkerLogic(
-                new WorkerLogic.Surroundings(
+                new WorkerLogic.Collaborators(
                         journal,
-                        engine,
-                        new Wires(world, program),
+                        containerEngine,
+                        new SimulatedTransport(world, program),
                         (_, uri, _, _, _) -> Map.of("Host", uri.getHost()),
                         host.clock(),
                         program.loop(),
                         random.split(),
                         Runnable::run,
                         lease),
-                AgentSettings.usual(),
+                AgentSettings.defaults(),
                 new SessionSettings(
                         nodes,
                         kind.cluster(),
@@ -167,9 +167,9 @@ public final class WorkerMachine {
                         "simulated",
                         kind.gpus()),
                 new CredentialStore());
-        life = new Life(program, logic);
-        engine.tell(event -> program.act(() -> logic.post(event)));
-        program.act(() -> logic.begin(engine.adopt()));
+        incarnation = new Incarnation(program, logic);
+        containerEngine.setEventListener(event -> program.act(() -> logic.post(event)));
+        program.act(() -> logic.begin(containerEngine.adopt()));
     }
 
     /** SIGKILL of the worker; its containers run on. */
@@ -179,8 +179,8 @@ public final class WorkerMachine {
 
     /** The machine loses its power: all its containers end. */
     public void losePower() {
-        end(Program::vanish);
-        engine.reboot();
+        end(Program::killSilently);
+        containerEngine.reboot();
         lease.reboot();
     }
 
@@ -190,17 +190,17 @@ public final class WorkerMachine {
     }
 
     private void end(Consumer<Program> how) {
-        Life last = life;
+        Incarnation last = incarnation;
         if (last != null) {
-            life = null;
-            engine.tell(_ -> {});
+            incarnation = null;
+            containerEngine.setEventListener(_ -> {});
             how.accept(last.program());
         }
     }
 
     /** SIGSTOP of the worker, and SIGCONT. */
     public void pause(boolean now) {
-        Life current = life;
+        Incarnation current = incarnation;
         if (current != null) {
             if (now) {
                 current.program().pause();
@@ -212,7 +212,7 @@ public final class WorkerMachine {
 
     /** Multiplies the duration of its container engine's operations by a factor. */
     public void slow(double factor) {
-        engine.slow(factor);
+        containerEngine.slow(factor);
     }
 
     /** Sets whether its disk is full. */
@@ -227,11 +227,11 @@ public final class WorkerMachine {
 
     /** The containers that run here, by their ids. */
     public Map<String, ContainerKey> running() {
-        return engine.running();
+        return containerEngine.running();
     }
 
     /** Ends a container that runs here, as an operator does by hand. */
     public void killContainer(String runtimeId) {
-        engine.kill(runtimeId);
+        containerEngine.kill(runtimeId);
     }
 }

@@ -11,9 +11,9 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.net.Network;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.time.Coroutines;
+import io.gantry.simulator.time.EventQueue;
 import io.gantry.simulator.time.Host;
-import io.gantry.simulator.time.Strands;
 import io.gantry.worker.core.ContainerKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated installation with its machines, network and time. */
 public final class World {
-    private final Beginning beginning;
-    private final Agenda agenda;
-    private final Strands strands;
+    private final InitialConditions initialConditions;
+    private final EventQueue eventQueue;
+    private final Coroutines coroutines;
     private final SplittableRandom random;
     private final Network network;
     private final Group group;
-    private final LiveBoard board;
+    private final SimulatedLiveStore liveStore;
     private final NodeContext.Storage storage = NodeContext.Storage.inMemory();
     private final Webhooks hooks;
     private final Observer observer;
@@ -43,7 +43,7 @@ public final class World {
     private Timing scalingTiming = Timing.FAST;
 
     /** Observes the simulation without changing it. */
-    public interface Observer extends LogNode.Onlooker {
+    public interface Observer extends LogNode.ApplyObserver {
 
         /** Simulated code has thrown an unexpected exception. */
         void bug(Throwable bug);
@@ -52,7 +52,7 @@ public final class World {
         void container(String worker, ContainerKey container, boolean runs);
 
         /** A control-plane node tells an agent to stop a task, by its id. */
-        default void toldToStop(String task) {}
+        default void stopRequested(String task) {}
     }
 
     /**
@@ -67,8 +67,8 @@ public final class World {
                 controlNodes,
                 limits,
                 observer,
-                new Agenda(),
-                new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
+                new EventQueue(),
+                new InitialConditions(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
     }
 
     /** Creates a world with the given event queue and initial conditions. */
@@ -77,16 +77,16 @@ public final class World {
             int controlNodes,
             LogNode.Limits limits,
             Observer observer,
-            Agenda eventQueue,
-            Beginning initialConditions) {
-        this.agenda = eventQueue;
-        this.beginning = initialConditions;
+            EventQueue eventQueue,
+            InitialConditions initialConditions) {
+        this.eventQueue = eventQueue;
+        this.initialConditions = initialConditions;
         this.policy = initialConditions.state().policy();
-        this.strands = new Strands(eventQueue);
+        this.coroutines = new Coroutines(eventQueue);
         this.random = random;
         this.observer = observer;
         this.network = new Network(eventQueue, random.split());
-        this.board = new LiveBoard(network);
+        this.liveStore = new SimulatedLiveStore(network);
         this.hooks = new Hooks(eventQueue, random.split());
         List<String> ids = new ArrayList<>();
         for (int i = 1; i <= controlNodes; i++) {
@@ -140,8 +140,8 @@ public final class World {
                         .orElse(null);
     }
 
-    public Agenda agenda() {
-        return agenda;
+    public EventQueue eventQueue() {
+        return eventQueue;
     }
 
     public Network network() {
@@ -181,13 +181,13 @@ public final class World {
      * @param name that no other machine has
      */
     public WorkerMachine add(String name, WorkerMachine.Kind kind) {
-        var machine = new WorkerMachine(this, new Host(name, agenda, random.split()), kind, random.split());
+        var machine = new WorkerMachine(this, new Host(name, eventQueue, random.split()), kind, random.split());
         workers.put(name, machine);
         return machine;
     }
 
-    Beginning beginning() {
-        return beginning;
+    InitialConditions initialConditions() {
+        return initialConditions;
     }
 
     /** Removes a machine permanently. */
@@ -196,12 +196,12 @@ public final class World {
         workers.remove(machine.name());
     }
 
-    Strands strands() {
-        return strands;
+    Coroutines coroutines() {
+        return coroutines;
     }
 
-    LiveBoard board() {
-        return board;
+    SimulatedLiveStore liveStore() {
+        return liveStore;
     }
 
     /** The object store that all nodes share. */

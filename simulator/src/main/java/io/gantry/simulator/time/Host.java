@@ -6,13 +6,13 @@ import java.util.SplittableRandom;
 /** A machine's clock, which can be skewed. */
 public final class Host {
     private final String name;
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final SplittableRandom random;
     private long skewMillis;
 
-    public Host(String name, Agenda eventQueue, SplittableRandom random) {
+    public Host(String name, EventQueue eventQueue, SplittableRandom random) {
         this.name = name;
-        this.agenda = eventQueue;
+        this.eventQueue = eventQueue;
         this.random = random;
     }
 
@@ -20,8 +20,8 @@ public final class Host {
         return name;
     }
 
-    Agenda agenda() {
-        return agenda;
+    EventQueue eventQueue() {
+        return eventQueue;
     }
 
     SplittableRandom random() {
@@ -42,12 +42,12 @@ public final class Host {
         return new Clock() {
             @Override
             public long nowMillis() {
-                return agenda.nowMillis() + skewMillis;
+                return eventQueue.nowMillis() + skewMillis;
             }
 
             @Override
             public long nanoTime() {
-                return agenda.nowNanos();
+                return eventQueue.nowNanos();
             }
         };
     }

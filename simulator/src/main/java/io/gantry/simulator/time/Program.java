@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 
 /** A simulated process. While it is paused its tasks are held; when it dies they are dropped. */
 public final class Program {
-    private static final int LONGEST_DELAY_NANOS = 100_000;
+    private static final int MAX_DELAY_NANOS = 100_000;
 
     private final Host host;
     private final Consumer<Throwable> bugs;
     private final Queue<Runnable> held = new ArrayDeque<>();
-    private final Set<Runnable> lastWords = new LinkedHashSet<>();
+    private final Set<Runnable> endListeners = new LinkedHashSet<>();
     private boolean paused;
     private boolean dead;
     private boolean silent;
@@ -45,12 +45,12 @@ public final class Program {
 
     /** Registers a task that runs when the program dies. */
     public void onEnd(Runnable task) {
-        lastWords.add(task);
+        endListeners.add(task);
     }
 
     /** Removes a task registered with {@link #onEnd}. */
     public void forget(Runnable task) {
-        lastWords.remove(task);
+        endListeners.remove(task);
     }
 
     /** SIGSTOP. */
@@ -72,12 +72,12 @@ public final class Program {
     }
 
     /** The machine has lost power: peers are not notified. */
-    public void vanish() {
+    public void killSilently() {
         end(true);
     }
 
     /** Whether it died without its peers being notified. */
-    public boolean vanished() {
+    public boolean diedSilently() {
         return silent;
     }
 
@@ -86,7 +86,7 @@ public final class Program {
             dead = true;
             silent = silently;
             held.clear();
-            List.copyOf(lastWords).forEach(Runnable::run);
+            List.copyOf(endListeners).forEach(Runnable::run);
         }
     }
 
@@ -124,15 +124,15 @@ public final class Program {
 
         @Override
         public void run(Runnable task) {
-            Agenda eventQueue = host.agenda();
-            long delay = host.random().nextInt(LONGEST_DELAY_NANOS);
+            EventQueue eventQueue = host.eventQueue();
+            long delay = host.random().nextInt(MAX_DELAY_NANOS);
             latestNanos = Math.max(latestNanos, eventQueue.nowNanos() + delay);
             eventQueue.at(latestNanos, () -> act(task));
         }
 
         @Override
         public Timer after(Duration delay, Runnable task) {
-            return host.agenda().after(Math.max(0, delay.toNanos()), () -> act(task))::cancel;
+            return host.eventQueue().after(Math.max(0, delay.toNanos()), () -> act(task))::cancel;
         }
     }
 }

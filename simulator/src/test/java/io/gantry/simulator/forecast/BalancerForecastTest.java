@@ -1,6 +1,6 @@
 package io.gantry.simulator.forecast;
 
-import static io.gantry.simulator.forecast.Question.Assumptions.DEFAULT;
+import static io.gantry.simulator.forecast.ForecastRequest.Assumptions.DEFAULT;
 import static io.gantry.simulator.forecast.WebStack.forecast;
 import static io.gantry.simulator.forecast.WebStack.withoutBalancerNode;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ class BalancerForecastTest {
 
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
-        web = new WebStack().origin.saved(directory);
+        web = new WebStack().installation.saved(directory);
     }
 
     /** The checks of 61, 71 and 81 s time out, the last at 86 s; then ECS replaces the task. */
@@ -39,7 +39,7 @@ class BalancerForecastTest {
     /** The new target fails its checks of 0, 10 and 20 s, and passes those of 30 and 40 s. */
     @Test
     void aSlowStartNeedsTheHealthyThreshold() {
-        var slow = new Question.Assumptions(Duration.ofSeconds(25), MINUTE, Timing.FAST);
+        var slow = new ForecastRequest.Assumptions(Duration.ofSeconds(25), MINUTE, Timing.FAST);
         Report report = forecast(web, 3, slow, new Incident.Loss(MINUTE, withoutBalancerNode(web)));
         assertThat(report.services().getFirst().incompleteSeconds()).isBetween(26L + 40, 30L + 40);
     }

@@ -28,14 +28,14 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 /** A group of 2 to 3 instances in two zones. Each has room for one task, and boots in 90 s. */
 class ClusterScalingForecastTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Question.Assumptions BOOT =
-            new Question.Assumptions(Duration.ZERO, Duration.ofSeconds(90), Timing.FAST);
+    private static final ForecastRequest.Assumptions BOOT =
+            new ForecastRequest.Assumptions(Duration.ZERO, Duration.ofSeconds(90), Timing.FAST);
 
     private static ClusterState hosts;
 
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
-        Origin installation = Origin.with(new Resources(256, 512), "elsewhere");
+        SourceInstallation installation = SourceInstallation.with(new Resources(256, 512), "elsewhere");
         String userData = Base64.getEncoder()
                 .encodeToString("echo ECS_CLUSTER=hosts >>/etc/ecs/ecs.config".getBytes(StandardCharsets.UTF_8));
         installation.send(CreateLaunchTemplateRequest.builder()

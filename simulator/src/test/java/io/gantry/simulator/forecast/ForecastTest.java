@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.Resources;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.simulator.forecast.Question.Programs;
+import io.gantry.simulator.forecast.ForecastRequest.Programs;
 import io.gantry.simulator.forecast.Report.ServiceReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ class ForecastTest {
                         .deploymentCircuitBreaker(
                                 breaker -> breaker.enable(true).rollback(true)))
                 .build();
-        return Origin.with(new Resources(256 * roomFor, 512 * roomFor), "a", "b", "c")
+        return SourceInstallation.with(new Resources(256 * roomFor, 512 * roomFor), "a", "b", "c")
                 .call(definition, RegisterTaskDefinitionResponse.class)
                 .call(service, CreateServiceResponse.class)
                 .saved(directory);
@@ -56,8 +56,8 @@ class ForecastTest {
 
     private static Report ask(ClusterState state, Set<String> missing, Incident... incidents) {
         var programs = new Programs(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), missing);
-        var forecastRequest =
-                new Question(1, 1, Duration.ofMinutes(30), programs, Question.Assumptions.DEFAULT, List.of(incidents));
+        var forecastRequest = new ForecastRequest(
+                1, 1, Duration.ofMinutes(30), programs, ForecastRequest.Assumptions.DEFAULT, List.of(incidents));
         return new Forecast(state, forecastRequest, line -> {}).run();
     }
 
@@ -93,11 +93,11 @@ class ForecastTest {
         assertThat(web.lost()).isEqualTo(1);
         assertThat(web.started()).isEqualTo(1);
         assertThat(web.incompleteSeconds()).isBetween(60L, 90L);
-        assertThat(report.rooms()).extracting(Report.Room::zone).containsExactly("a", "c");
+        assertThat(report.rooms()).extracting(Report.ZoneCapacity::zone).containsExactly("a", "c");
     }
 
     @Test
-    void whatHasNoRoomIsToldWithWhatIsMissing() throws IOException {
+    void aShortageIsReportedWithTheMissingResources() throws IOException {
         Report report = ask(web(1), Set.of(), loss("attribute:ecs.availability-zone=b"));
         assertThat(report.whole()).isFalse();
         assertThat(only(report).why())
@@ -152,31 +152,31 @@ class ForecastTest {
         Report report = ask(web(2), Set.of(), new Incident.Drain(MINUTE, Machines.parse("zone=a")));
         assertThat(report.whole()).isTrue();
         assertThat(only(report).lowest()).isGreaterThanOrEqualTo(2);
-        assertThat(report.rooms()).extracting(Report.Room::zone).containsExactly("b", "c");
+        assertThat(report.rooms()).extracting(Report.ZoneCapacity::zone).containsExactly("b", "c");
     }
 
     @Test
     void zonesMayBeCalledByTheirLetter() throws IOException {
-        ClusterState state = Origin.with(new Resources(256, 512), "eu-west-1a", "eu-west-1b", "rack-b")
+        ClusterState state = SourceInstallation.with(new Resources(256, 512), "eu-west-1a", "eu-west-1b", "rack-b")
                 .saved(directory);
         assertThat(Machines.parse("zone=b").in(state)).hasSize(1);
         assertThat(Machines.parse("zone=eu-west-1b").in(state)).hasSize(1);
         assertThatThrownBy(() -> Machines.parse("zone=c").check(state))
-                .isInstanceOf(BadQuestion.class)
+                .isInstanceOf(InvalidForecastRequestException.class)
                 .hasMessageContaining("There are: eu-west-1a, eu-west-1b, rack-b.");
     }
 
     @Test
-    void theSameSeedAlwaysTellsTheSame() throws IOException {
+    void theSameSeedAlwaysGivesTheSameTrace() throws IOException {
         ClusterState state = web(2);
-        assertThat(told(state)).isNotEmpty().isEqualTo(told(state));
+        assertThat(traceOf(state)).isNotEmpty().isEqualTo(traceOf(state));
     }
 
-    private static List<String> told(ClusterState state) {
+    private static List<String> traceOf(ClusterState state) {
         var lines = new ArrayList<String>();
         var programs = new Programs(MINUTE, MINUTE, MINUTE, Set.of());
-        var forecastRequest = new Question(
-                7, 3, Duration.ofMinutes(5), programs, Question.Assumptions.DEFAULT, List.of(loss("zone=c")));
+        var forecastRequest = new ForecastRequest(
+                7, 3, Duration.ofMinutes(5), programs, ForecastRequest.Assumptions.DEFAULT, List.of(loss("zone=c")));
         lines.add(new Forecast(state, forecastRequest, lines::add).run().toString());
         return lines;
     }

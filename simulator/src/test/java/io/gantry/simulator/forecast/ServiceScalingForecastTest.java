@@ -1,6 +1,6 @@
 package io.gantry.simulator.forecast;
 
-import static io.gantry.simulator.forecast.Question.Assumptions.DEFAULT;
+import static io.gantry.simulator.forecast.ForecastRequest.Assumptions.DEFAULT;
 import static io.gantry.simulator.forecast.WebStack.forecast;
 import static io.gantry.simulator.forecast.WebStack.withoutBalancerNode;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,7 +39,7 @@ class ServiceScalingForecastTest {
     @BeforeAll
     static void save(@TempDir Path directory) throws IOException {
         var stack = new WebStack();
-        Origin installation = stack.origin;
+        SourceInstallation installation = stack.installation;
         installation.send(RegisterScalableTargetRequest.builder()
                 .serviceNamespace("ecs")
                 .resourceId(RESOURCE)
@@ -166,7 +166,7 @@ class ServiceScalingForecastTest {
     /** Three one-minute datapoints must be above the target; the first may be partial. */
     @Test
     void theTimingOfAwsIsSlower() {
-        var aws = new Question.Assumptions(Duration.ZERO, MINUTE, Timing.AWS);
+        var aws = new ForecastRequest.Assumptions(Duration.ZERO, MINUTE, Timing.AWS);
         Report report = forecast(tracking, 4, aws, load("web=80", 0));
         assertThat(desired(report)).isEqualTo(5);
         assertThat(report.activities().getFirst().atSeconds()).isBetween(120L, 185L);
@@ -174,7 +174,7 @@ class ServiceScalingForecastTest {
 
     @Test
     void anAlarmOnUnhealthyTargetsRunsItsStepPolicy() {
-        var slow = new Question.Assumptions(Duration.ofSeconds(25), MINUTE, Timing.FAST);
+        var slow = new ForecastRequest.Assumptions(Duration.ofSeconds(25), MINUTE, Timing.FAST);
         Report report = forecast(stepped, 3, slow, new Incident.Loss(MINUTE, withoutBalancerNode(stepped)));
         assertThat(report.activities())
                 .extracting(Activity::subject)
@@ -197,7 +197,7 @@ class ServiceScalingForecastTest {
     @ValueSource(strings = {"web", "web=", "=60", "web=-1", "web=NaN", "web=1e9", "web=60@soon", "wep=60"})
     void anInvalidLoadIsRejected(String load) {
         assertThatThrownBy(() -> forecast(tracking, 1, DEFAULT, load(load, 0)))
-                .isInstanceOf(BadQuestion.class)
+                .isInstanceOf(InvalidForecastRequestException.class)
                 .hasMessageContaining(load.equals("wep=60") ? "no service wep" : "is not a load");
     }
 }

@@ -30,18 +30,21 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupA
  * time out after 5; 3 failures make a target unhealthy and 2 passes healthy. The deregistration delay is 120 s.
  */
 final class WebStack {
-    final Origin origin = Origin.with(new Resources(1_024, 2_048), "us-east-1a", "us-east-1b", "us-east-1c");
+    final SourceInstallation installation =
+            SourceInstallation.with(new Resources(1_024, 2_048), "us-east-1a", "us-east-1b", "us-east-1c");
     final String resourceLabel;
 
     WebStack() {
-        List<Subnet> all = origin.answer(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
+        List<Subnet> all = installation
+                .answer(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
                 .subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).toList();
         var balancerRequest = CreateLoadBalancerRequest.builder()
                 .name("front")
                 .subnets(subnets)
                 .build();
-        String balancer = origin.answer(balancerRequest, CreateLoadBalancerResponse.class)
+        String balancer = installation
+                .answer(balancerRequest, CreateLoadBalancerResponse.class)
                 .loadBalancers()
                 .getFirst()
                 .loadBalancerArn();
@@ -56,27 +59,28 @@ final class WebStack {
                 .unhealthyThresholdCount(3)
                 .healthyThresholdCount(2)
                 .build();
-        String group = origin.answer(groupRequest, CreateTargetGroupResponse.class)
+        String group = installation
+                .answer(groupRequest, CreateTargetGroupResponse.class)
                 .targetGroups()
                 .getFirst()
                 .targetGroupArn();
         resourceLabel =
                 balancer.substring(balancer.indexOf("app/")) + '/' + group.substring(group.indexOf("targetgroup/"));
-        origin.send(ModifyTargetGroupAttributesRequest.builder()
+        installation.send(ModifyTargetGroupAttributesRequest.builder()
                 .targetGroupArn(group)
                 .attributes(TargetGroupAttribute.builder()
                         .key("deregistration_delay.timeout_seconds")
                         .value("120")
                         .build())
                 .build());
-        origin.send(CreateListenerRequest.builder()
+        installation.send(CreateListenerRequest.builder()
                 .loadBalancerArn(balancer)
                 .protocol("HTTP")
                 .port(80)
                 .defaultActions(
                         Action.builder().type("forward").targetGroupArn(group).build())
                 .build());
-        origin.send(RegisterTaskDefinitionRequest.builder()
+        installation.send(RegisterTaskDefinitionRequest.builder()
                 .family("web")
                 .networkMode("awsvpc")
                 .containerDefinitions(ContainerDefinition.builder()
@@ -87,7 +91,7 @@ final class WebStack {
                         .portMappings(PortMapping.builder().containerPort(80).build())
                         .build())
                 .build());
-        origin.send(CreateServiceRequest.builder()
+        installation.send(CreateServiceRequest.builder()
                 .serviceName("web")
                 .taskDefinition("web")
                 .desiredCount(3)
@@ -99,7 +103,7 @@ final class WebStack {
                         .containerPort(80)
                         .build())
                 .build());
-        origin.pass(Duration.ofSeconds(90));
+        installation.pass(Duration.ofSeconds(90));
     }
 
     /** The container instance that hosts neither of the two balancer nodes. */
@@ -115,10 +119,11 @@ final class WebStack {
     }
 
     /** Forecasts with images that are pulled and started at once. */
-    static Report forecast(ClusterState state, int minutes, Question.Assumptions assumptions, Incident... incidents) {
-        var programs = new Question.Programs(Duration.ZERO, Duration.ZERO, Duration.ZERO, Set.of());
+    static Report forecast(
+            ClusterState state, int minutes, ForecastRequest.Assumptions assumptions, Incident... incidents) {
+        var programs = new ForecastRequest.Programs(Duration.ZERO, Duration.ZERO, Duration.ZERO, Set.of());
         var forecastRequest =
-                new Question(1, 1, Duration.ofMinutes(minutes), programs, assumptions, List.of(incidents));
+                new ForecastRequest(1, 1, Duration.ofMinutes(minutes), programs, assumptions, List.of(incidents));
         return new Forecast(state, forecastRequest, _ -> {}).run();
     }
 }

@@ -63,7 +63,7 @@ final class HistoryPropertyTest {
     }
 
     @Test
-    void longHistoriesAreJudgedAtAll() {
+    void longHistoriesCanBeChecked() {
         var random = new Random(7);
         var calls = new ArrayList<Call<Action<Integer>, Integer>>();
         for (int key = 0; key < 36; key++) {

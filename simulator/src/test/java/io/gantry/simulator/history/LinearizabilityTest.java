@@ -181,7 +181,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void keysAreJudgedOnTheirOwn() {
+    void keysAreCheckedSeparately() {
         var other =
                 new Call<Register.Action<Integer>, Integer>(2, "Call", "db", new Read<>(), 2, 3, new Outcome.Ok<>(0));
         assertThat(register(List.of(write(0, 1, 7), other))).isEmpty();

@@ -12,7 +12,7 @@ import java.util.Random;
 
 /** A correct register with clients that call it at random, some of whose answers get lost. */
 final class SimulatedRegister {
-    private static final int LONGEST = 100;
+    private static final int MAX_DELAY = 100;
     private static final int LOST_ONE_IN = 20;
 
     private final Random random;
@@ -30,13 +30,13 @@ final class SimulatedRegister {
     List<Call<Action<Integer>, Integer>> calls(String key, int clients, int count) {
         var planned = new ArrayList<Planned>();
         for (int client = 0; client < clients; client++) {
-            long now = random.nextInt(LONGEST);
+            long now = random.nextInt(MAX_DELAY);
             for (int i = 0; i < count / clients; i++) {
                 Planned next = plan(client, now);
                 planned.add(next);
                 // A client that has lost an answer goes on, too.
                 boolean isLost = next.completed == Call.NEVER;
-                now = (isLost ? next.invoked : next.completed) + 1 + random.nextInt(LONGEST);
+                now = (isLost ? next.invoked : next.completed) + 1 + random.nextInt(MAX_DELAY);
             }
         }
         planned.sort(Comparator.comparingLong(Planned::effect));
@@ -45,12 +45,12 @@ final class SimulatedRegister {
 
     private Planned plan(int client, long now) {
         Action<Integer> action = random.nextBoolean() ? new Write<>(++written) : new Read<>();
-        long effect = now + random.nextInt(LONGEST);
+        long effect = now + random.nextInt(MAX_DELAY);
         if (random.nextInt(LOST_ONE_IN) > 0) {
-            return new Planned(client, action, now, effect, effect + random.nextInt(LONGEST));
+            return new Planned(client, action, now, effect, effect + random.nextInt(MAX_DELAY));
         }
         boolean isNever = random.nextBoolean();
-        long late = now + random.nextInt(10 * LONGEST);
+        long late = now + random.nextInt(10 * MAX_DELAY);
         return new Planned(client, action, now, isNever ? Call.NEVER : late, Call.NEVER);
     }
 

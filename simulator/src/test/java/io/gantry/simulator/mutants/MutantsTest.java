@@ -2,7 +2,7 @@ package io.gantry.simulator.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.simulator.mutants.Hunt.Catch;
+import io.gantry.simulator.mutants.MutantRunner.Detection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,11 +74,12 @@ class MutantsTest {
     @Test
     void allCanStillBeMade() {
         assertThat(Mutants.named(""))
-                .allSatisfy(mutant -> assertThat(new Hunt(mutant).source()).isNotEmpty());
+                .allSatisfy(
+                        mutant -> assertThat(new MutantRunner(mutant).source()).isNotEmpty());
     }
 
     private static void check(Mutant mutant) throws Exception {
-        Catch found = new Hunt(mutant).run();
+        Detection found = new MutantRunner(mutant).run();
         System.out.printf(
                 "%-70s %-24s seed %2d, %4d min%n",
                 mutant.name(),

@@ -67,10 +67,10 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     @Override
     public Map.Entry<Duration, String> apply(long seed) {
         if (shape == null) {
-            return Map.entry(ScalingSimulation.LENGTH, words(catchThrowable(new ScalingSimulation(seed)::run)));
+            return Map.entry(ScalingSimulation.LENGTH, describe(catchThrowable(new ScalingSimulation(seed)::run)));
         }
         Outcome outcome = new Simulation(withKinds(Plan.of(seed * stride, shape)), policy, line -> {}).run();
-        return Map.entry(outcome.simulated(), words(outcome.failure()));
+        return Map.entry(outcome.simulated(), describe(outcome.failure()));
     }
 
     /** The kinds take turns at the times of the plan's faults. */
@@ -85,12 +85,12 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
         return new Fault(fault.number(), kind, fault.atMillis(), fault.forMillis(), fault.draw());
     }
 
-    private static String words(@Nullable Throwable failure) {
+    private static String describe(@Nullable Throwable failure) {
         if (failure == null) {
             return "";
         }
         String said = String.valueOf(failure.getMessage());
-        boolean invariant = failure.getClass().getName().endsWith(".Broken");
+        boolean invariant = failure.getClass().getName().endsWith(".InvariantViolation");
         return invariant ? said : failure.getClass().getSimpleName() + ": " + said;
     }
 }

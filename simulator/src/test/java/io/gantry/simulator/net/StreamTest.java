@@ -2,8 +2,8 @@ package io.gantry.simulator.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.simulator.net.Network.Weather;
-import io.gantry.simulator.time.Agenda;
+import io.gantry.simulator.net.Network.Conditions;
+import io.gantry.simulator.time.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,21 +13,21 @@ import org.junit.jupiter.api.Test;
 class StreamTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final Agenda agenda = new Agenda();
-    private final Network network = new Network(agenda, new SplittableRandom(1));
+    private final EventQueue eventQueue = new EventQueue();
+    private final Network network = new Network(eventQueue, new SplittableRandom(1));
     private final Stream stream = network.stream("a", "b");
     private final List<Integer> arrived = new ArrayList<>();
 
     private void send(int from, int to) {
         for (int i = from; i < to; i++) {
             int number = i;
-            agenda.after(i * 1_000L, () -> stream.send(() -> arrived.add(number)));
+            eventQueue.after(i * 1_000L, () -> stream.send(() -> arrived.add(number)));
         }
     }
 
     private void pass(long nanos) {
-        long end = agenda.nowNanos() + nanos;
-        while (agenda.next(end)) {
+        long end = eventQueue.nowNanos() + nanos;
+        while (eventQueue.next(end)) {
             // Each call executes one event.
         }
     }
@@ -37,8 +37,8 @@ class StreamTest {
     }
 
     @Test
-    void inAStormEverythingArrivesOnceAndInOrder() {
-        network.weather(new Weather(1_000_000, 0.3, 0.3, 0.3));
+    void onABadNetworkEverythingArrivesOnceAndInOrder() {
+        network.conditions(new Conditions(1_000_000, 0.3, 0.3, 0.3));
         send(0, 1_000);
         pass(10 * SECOND);
         assertThat(arrived).isEqualTo(numbers(1_000));

@@ -60,7 +60,7 @@ final class ForwardedHeaders {
                 to.add(name, value);
             }
         });
-        for (String name : members(from, "connection")) {
+        for (String name : listElements(from, "connection")) {
             if (!name.equalsIgnoreCase("content-length")) {
                 to.remove(name);
             }
@@ -71,7 +71,7 @@ final class ForwardedHeaders {
     }
 
     /** The elements of a header whose lines are lists with commas. */
-    static List<String> members(MultiMap headers, String name) {
+    static List<String> listElements(MultiMap headers, String name) {
         if (!headers.contains(name)) {
             return List.of();
         }
@@ -87,7 +87,7 @@ final class ForwardedHeaders {
     }
 
     static boolean hasConnectionOption(MultiMap headers, String option) {
-        for (String each : members(headers, "connection")) {
+        for (String each : listElements(headers, "connection")) {
             if (each.equalsIgnoreCase(option)) {
                 return true;
             }

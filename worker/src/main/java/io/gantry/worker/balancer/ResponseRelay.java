@@ -31,7 +31,7 @@ final class ResponseRelay {
     boolean copyHead() {
         MultiMap headers = answer.headers();
         int status = answer.statusCode();
-        for (String coding : ForwardedHeaders.members(headers, "transfer-encoding")) {
+        for (String coding : ForwardedHeaders.listElements(headers, "transfer-encoding")) {
             if (!coding.equalsIgnoreCase("chunked") && !coding.equalsIgnoreCase("identity")) {
                 return false;
             }
@@ -43,7 +43,7 @@ final class ResponseRelay {
         }
 
         if ((status == 101 || status == 426) && !exchange.client.isHttp2()) {
-            Upgrades.name(response.headers(), ForwardedHeaders.members(headers, "upgrade"));
+            Upgrades.name(response.headers(), ForwardedHeaders.listElements(headers, "upgrade"));
         }
         response.setStatusCode(status);
         // Vert.x would add a length to a 304 with another phrase.

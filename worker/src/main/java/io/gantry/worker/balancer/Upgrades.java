@@ -19,7 +19,7 @@ final class Upgrades {
                 || !ForwardedHeaders.hasConnectionOption(headers, "upgrade")) {
             return List.of();
         }
-        return ForwardedHeaders.members(headers, "upgrade").stream()
+        return ForwardedHeaders.listElements(headers, "upgrade").stream()
                 .filter(protocol -> !protocol.matches("(?i)(h2|http/|tls/).*"))
                 .toList();
     }

@@ -2,7 +2,7 @@ package io.gantry.worker.calls;
 
 import io.gantry.common.stream.CallFrame;
 import io.gantry.common.stream.ChunkedOutput;
-import io.gantry.worker.runtime.OtherEnd;
+import io.gantry.worker.runtime.StreamPeer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -25,10 +25,10 @@ final class CallServer {
     private CallServer() {}
 
     /** Throws when the node closes the stream. */
-    static void serve(OtherEnd node, Path spool, Handler handler) throws IOException {
+    static void serve(StreamPeer node, Path spool, Handler handler) throws IOException {
         var in = new DataInputStream(node.input());
         DataOutputStream out = ChunkedOutput.to((bytes, offset, length) ->
-                node.write(OtherEnd.Output.STDOUT, Arrays.copyOfRange(bytes, offset, offset + length), length));
+                node.write(StreamPeer.Output.STDOUT, Arrays.copyOfRange(bytes, offset, offset + length), length));
         while (!node.hasLeft()) {
             CallFrame request = CallFrame.read(in);
             Body body = Body.read(in, request.length(), spool);

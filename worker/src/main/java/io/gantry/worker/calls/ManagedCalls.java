@@ -4,7 +4,7 @@ import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.stream.CallFrame;
 import io.gantry.common.stream.FunctionCalls;
 import io.gantry.common.stream.FunctionCalls.Setup;
-import io.gantry.worker.runtime.OtherEnd;
+import io.gantry.worker.runtime.StreamPeer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -51,7 +51,7 @@ public final class ManagedCalls {
     }
 
     /** Passes calls to the engine on the loopback of a process, until the node leaves. */
-    public void serveEngine(long pid, OtherEnd node) throws IOException {
+    public void serveEngine(long pid, StreamPeer node) throws IOException {
         PrivateDirectory.ensure(directory);
         try (var network = new TaskNetwork(pid, URI.create("http://127.0.0.1:" + CallFrame.ENGINE_PORT), directory)) {
             CallServer.serve(
@@ -66,7 +66,7 @@ public final class ManagedCalls {
     }
 
     /** The stream may arrive before its task. */
-    public void serveFunction(String taskArn, OtherEnd node) throws IOException {
+    public void serveFunction(String taskArn, StreamPeer node) throws IOException {
         PrivateDirectory.ensure(directory);
         CallServer.serve(node, directory, (request, body) -> {
             Slot slot = request.verb().equals(FunctionCalls.INITIALIZE) ? slot(taskArn) : slots.get(taskArn);

@@ -67,10 +67,10 @@ public final class Agent {
                     admitWaiting(change(state, key, (task, container) -> exited(task, container, exit)));
                 case AgentEvent.Failed(var key, var stage, var error) ->
                     change(state, key, (task, container) -> progress.failed(task, container, stage, error));
-                case AgentEvent.CalledOff(var key, var stage) ->
-                    change(state, key, (task, container) -> progress.calledOff(task, container, stage));
+                case AgentEvent.Cancelled(var key, var stage) ->
+                    change(state, key, (task, container) -> progress.cancelled(task, container, stage));
                 case AgentEvent.HealthChanged(var key, var health, var output, var exitCode) ->
-                    change(state, key, (task, container) -> felt(task, container, health, output, exitCode));
+                    change(state, key, (task, container) -> healthChanged(task, container, health, output, exitCode));
                 case AgentEvent.ReportAcknowledged(var arn, var number) -> acknowledged(state, arn, number);
                 case AgentEvent.LimitExceeded(var arn, var reason) -> exceeded(state, arn, reason);
                 case AgentEvent.Tick() -> tick(state);
@@ -184,7 +184,7 @@ public final class Agent {
             };
         }
 
-        private LocalTask felt(
+        private LocalTask healthChanged(
                 LocalTask task,
                 LocalContainer container,
                 Health health,
@@ -193,7 +193,7 @@ public final class Agent {
             if (container.health() == health) {
                 return task;
             }
-            actions.add(new AgentAction.TellHealth(task.arn()));
+            actions.add(new AgentAction.PublishHealth(task.arn()));
             return task.with(container.withHealth(health, output, exitCode, nowMillis));
         }
 
@@ -250,14 +250,14 @@ public final class Agent {
         }
 
         private AgentState housekeeping(AgentState state) {
-            return Housekeeping.tidy(state, settings, nowMillis, actions);
+            return Housekeeping.cleanUp(state, settings, nowMillis, actions);
         }
 
         private AgentState finish(AgentState state, LocalTask task) {
             LocalTask before = state.tasks().get(task.arn());
             LocalTask advanced = task.removed() || HostPorts.mustWait(task, state) ? task : progress.advance(task);
             if (advanced.stopWanted() && before != null && !before.stopWanted()) {
-                progress.callOff(advanced);
+                progress.cancel(advanced);
             }
             LocalTask next = reporting.report(advanced);
             return next.equals(before) ? state : state.with(next);

@@ -18,7 +18,7 @@ public sealed interface AgentAction {
     record Start(ContainerKey key, String runtimeId) implements AgentAction {}
 
     /** Cancel a queued create or start and confirm it by an event; one that has begun completes. */
-    record CallOff(ContainerKey key, Stage stage) implements AgentAction {}
+    record Cancel(ContainerKey key, Stage stage) implements AgentAction {}
 
     /** Send the stop signal, and kill it after the timeout. */
     record Stop(ContainerKey key, String runtimeId, long timeoutMillis) implements AgentAction {}
@@ -34,7 +34,7 @@ public sealed interface AgentAction {
     record RemoveStray(ContainerKey key, String runtimeId) implements AgentAction {}
 
     /** Publish what the health checks of a task say now. */
-    record TellHealth(String taskArn) implements AgentAction {}
+    record PublishHealth(String taskArn) implements AgentAction {}
 
     /** Submit the report until the control plane acknowledges it. */
     record Report(TaskReport report) implements AgentAction {}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface AgentEvent {
 
     /** Whether it need not be journaled, as the runtime lists its containers after a restart. */
-    default boolean isToldAgain() {
+    default boolean isRecoverableFromRuntime() {
         return this instanceof Created;
     }
 
@@ -49,7 +49,7 @@ public sealed interface AgentEvent {
     record Failed(ContainerKey key, Stage stage, String error) implements AgentEvent {}
 
     /** An action was cancelled before it began, and had no effect. */
-    record CalledOff(ContainerKey key, Stage stage) implements AgentEvent {}
+    record Cancelled(ContainerKey key, Stage stage) implements AgentEvent {}
 
     /** The container's health check came to another result. */
     record HealthChanged(

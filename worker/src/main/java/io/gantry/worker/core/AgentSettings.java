@@ -18,11 +18,11 @@ public record AgentSettings(
         Duration stopTimeout,
         Duration cleanupWait,
         int keptStoppedTasks,
-        Duration memoryWait,
+        Duration removedTaskRetention,
         Duration reportBatch,
         Set<HostAccess> forbidden) {
 
-    public static AgentSettings usual() {
+    public static AgentSettings defaults() {
         return new AgentSettings(
                 Duration.ofSeconds(30),
                 Duration.ofHours(3),
@@ -34,11 +34,12 @@ public record AgentSettings(
 
     /** The same with other times for stopping and for cleaning up. */
     public AgentSettings with(Duration newStopTimeout, Duration newCleanupWait) {
-        return new AgentSettings(newStopTimeout, newCleanupWait, keptStoppedTasks, memoryWait, reportBatch, forbidden);
+        return new AgentSettings(
+                newStopTimeout, newCleanupWait, keptStoppedTasks, removedTaskRetention, reportBatch, forbidden);
     }
 
     /** The same for a worker that forbids these kinds of access. */
     public AgentSettings forbidding(Set<HostAccess> access) {
-        return new AgentSettings(stopTimeout, cleanupWait, keptStoppedTasks, memoryWait, reportBatch, access);
+        return new AgentSettings(stopTimeout, cleanupWait, keptStoppedTasks, removedTaskRetention, reportBatch, access);
     }
 }

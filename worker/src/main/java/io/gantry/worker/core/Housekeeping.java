@@ -13,7 +13,7 @@ final class Housekeeping {
 
     private Housekeeping() {}
 
-    static AgentState tidy(AgentState state, AgentSettings settings, long nowMillis, List<AgentAction> actions) {
+    static AgentState cleanUp(AgentState state, AgentSettings settings, long nowMillis, List<AgentAction> actions) {
         AgentState next = state;
         List<LocalTask> kept = state.ended(false).toList();
         int surplus = kept.size() - settings.keptStoppedTasks();
@@ -50,7 +50,7 @@ final class Housekeeping {
     }
 
     private static long forgetAt(LocalTask task, AgentSettings settings) {
-        return cleanupAt(task, settings) + settings.memoryWait().toMillis();
+        return cleanupAt(task, settings) + settings.removedTaskRetention().toMillis();
     }
 
     static @Nullable Long wakeAt(AgentState state, AgentSettings settings) {

@@ -18,15 +18,15 @@ public record LocalContainer(
         AcsContainer spec,
         Phase phase,
         Run run,
-        Checkup checkup,
+        HealthCheckResult checkup,
         @Nullable String imageDigest,
-        Told told,
+        Acknowledged told,
         @Nullable Long retryAtMillis,
         @Nullable ImageFallback imageFallback) {
 
     public LocalContainer {
         // A record that an earlier version wrote does not have it: all is told once more.
-        told = told == null ? Told.NOTHING : told;
+        told = told == null ? Acknowledged.NOTHING : told;
     }
 
     /**
@@ -64,19 +64,19 @@ public record LocalContainer(
     }
 
     /** The latest result of its health check, and since when it holds. */
-    public record Checkup(
+    public record HealthCheckResult(
             Health health,
             @Nullable Long sinceMillis,
             @Nullable String output,
             @Nullable Integer exitCode) {
-        static final Checkup NONE = new Checkup(Health.UNKNOWN, null, null, null);
+        static final HealthCheckResult NONE = new HealthCheckResult(Health.UNKNOWN, null, null, null);
     }
 
     /** The state that the control plane has acknowledged. */
-    public record Told(TaskStatus status, @Nullable String imageDigest, List<PortBinding> bindings) {
-        static final Told NOTHING = new Told(TaskStatus.PENDING, null, List.of());
+    public record Acknowledged(TaskStatus status, @Nullable String imageDigest, List<PortBinding> bindings) {
+        static final Acknowledged NOTHING = new Acknowledged(TaskStatus.PENDING, null, List.of());
 
-        public Told {
+        public Acknowledged {
             bindings = List.copyOf(bindings);
         }
     }
@@ -97,7 +97,8 @@ public record LocalContainer(
     }
 
     static LocalContainer of(AcsContainer spec) {
-        return new LocalContainer(spec, Phase.NEW, Run.NONE, Checkup.NONE, null, Told.NOTHING, null, null);
+        return new LocalContainer(
+                spec, Phase.NEW, Run.NONE, HealthCheckResult.NONE, null, Acknowledged.NOTHING, null, null);
     }
 
     public @Nullable String runtimeId() {
@@ -215,11 +216,11 @@ public record LocalContainer(
     }
 
     LocalContainer withHealth(Health health, @Nullable String output, @Nullable Integer exitCode, long nowMillis) {
-        var latest = new Checkup(health, nowMillis, output, exitCode);
+        var latest = new HealthCheckResult(health, nowMillis, output, exitCode);
         return new LocalContainer(spec, phase, run, latest, imageDigest, told, retryAtMillis, imageFallback);
     }
 
-    LocalContainer told(Told acknowledged) {
+    LocalContainer told(Acknowledged acknowledged) {
         return new LocalContainer(spec, phase, run, checkup, imageDigest, acknowledged, retryAtMillis, imageFallback);
     }
 

@@ -213,7 +213,7 @@ public record LocalTask(
     /** Its end is to be told once more, with everything about its containers. */
     LocalTask unreported() {
         List<LocalContainer> all = containers.stream()
-                .map(one -> one.told(LocalContainer.Told.NOTHING))
+                .map(one -> one.told(LocalContainer.Acknowledged.NOTHING))
                 .toList();
         return with(all).with(new Reports(reportNumber(), null, TaskStatus.RUNNING, null));
     }

@@ -2,7 +2,7 @@ package io.gantry.worker.core;
 
 /** A range of consecutive ports, both ends included. */
 public record PortRange(int first, int last) {
-    private static final int LARGEST = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     /**
      * Reads {@code 8000-8010}.
@@ -13,7 +13,7 @@ public record PortRange(int first, int last) {
         if (text.matches("\\d{1,5}-\\d{1,5}")) {
             String[] ends = text.split("-", 2);
             PortRange range = new PortRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]));
-            if (range.first >= 1 && range.first <= range.last && range.last <= LARGEST) {
+            if (range.first >= 1 && range.first <= range.last && range.last <= MAX_PORT) {
                 return range;
             }
         }

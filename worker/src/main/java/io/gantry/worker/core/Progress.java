@@ -11,7 +11,7 @@ import java.util.List;
 /** Advances the containers of one task as far as possible, and collects the resulting actions. */
 final class Progress {
     static final long STOP_RETRY_MILLIS = Duration.ofSeconds(10).toMillis();
-    private static final int REASON_LIMIT = 1024;
+    private static final int MAX_REASON_LENGTH = 1024;
     private static final String RESOURCE_ERROR = "ResourceInitializationError: ";
     private static final Duration RESTART_PERIOD = Duration.ofMinutes(5);
 
@@ -72,7 +72,7 @@ final class Progress {
 
     private LocalTask stopStep(LocalTask task, LocalContainer container) {
         return switch (container.phase()) {
-            case NEW, PULLING, WAITING, CREATED -> unbegun(task, container);
+            case NEW, PULLING, WAITING, CREATED -> stopUnstarted(task, container);
             case RUNNING -> Dependencies.mayStop(task, container) ? task.with(stop(task, container)) : task;
             case STOPPING -> {
                 Long retryAt = container.retryAtMillis();
@@ -83,25 +83,25 @@ final class Progress {
     }
 
     /** A container that does not begin, or does not begin again, as its task is to stop. */
-    private static LocalTask unbegun(LocalTask task, LocalContainer container) {
+    private static LocalTask stopUnstarted(LocalTask task, LocalContainer container) {
         LocalTask changed = task.with(container.stopped(container.reason()));
         Exit last = container.exit();
         return last != null && container.spec().isEssential() ? changed.executionStopped(last) : changed;
     }
 
     /** Nothing may begin any more in a task that is to stop from now on. */
-    void callOff(LocalTask task) {
+    void cancel(LocalTask task) {
         for (LocalContainer container : task.containers()) {
             if (container.is(Phase.CREATING)) {
-                actions.add(new AgentAction.CallOff(task.key(container), Stage.CREATE));
+                actions.add(new AgentAction.Cancel(task.key(container), Stage.CREATE));
             } else if (container.is(Phase.STARTING)) {
-                actions.add(new AgentAction.CallOff(task.key(container), Stage.START));
+                actions.add(new AgentAction.Cancel(task.key(container), Stage.START));
             }
         }
     }
 
-    LocalTask calledOff(LocalTask task, LocalContainer container, Stage stage) {
-        return container.is(during(stage)) ? unbegun(task, container) : task;
+    LocalTask cancelled(LocalTask task, LocalContainer container, Stage stage) {
+        return container.is(during(stage)) ? stopUnstarted(task, container) : task;
     }
 
     private LocalContainer stop(LocalTask task, LocalContainer container) {
@@ -179,6 +179,6 @@ final class Progress {
     }
 
     static String reason(String text) {
-        return text.length() <= REASON_LIMIT ? text : text.substring(0, REASON_LIMIT);
+        return text.length() <= MAX_REASON_LENGTH ? text : text.substring(0, MAX_REASON_LENGTH);
     }
 }

@@ -142,7 +142,7 @@ final class Reporting {
         for (ContainerReport told : report.containers()) {
             if (told.containerName().equals(container.name())) {
                 return container.told(
-                        new LocalContainer.Told(told.status(), told.imageDigest(), told.networkBindings()));
+                        new LocalContainer.Acknowledged(told.status(), told.imageDigest(), told.networkBindings()));
             }
         }
         return container;

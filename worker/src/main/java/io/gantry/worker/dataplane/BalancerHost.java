@@ -12,7 +12,7 @@ import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import io.gantry.worker.fence.BootTime;
 import io.gantry.worker.logs.SpoolShipper;
 import io.gantry.worker.network.VpcNetworks;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class BalancerHost implements AutoCloseable {
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
 
-    private List<BalancerNode> nodes = List.of();
+    private List<BalancerNode> balancerNodes = List.of();
     private Map<String, String> wiringErrors = Map.of();
 
     /** The version of the status file that was reported; null to report again. */
@@ -143,7 +143,7 @@ public final class BalancerHost implements AutoCloseable {
             pending.compareAndSet(null, message);
             loop.after(RETRY, this::reconcile);
         }
-        nodes = message.balancers();
+        balancerNodes = message.balancers();
         wiringErrors = errors;
         // Each new session starts with a message, and knows no report yet.
         reported = null;
@@ -155,7 +155,7 @@ public final class BalancerHost implements AutoCloseable {
         networks.serviceConnect().removeStale();
         networks.listeners().wireBridgeTasks(message.serviceConnect(), errors);
         boolean running = Files.exists(files().desired());
-        List<WiredNode> wired = running || !message.balancers().isEmpty()
+        List<WiredBalancerNode> wired = running || !message.balancers().isEmpty()
                 ? networks.listeners().wire(message.balancers(), errors)
                 : List.of();
         var desired = new Desired(
@@ -181,7 +181,7 @@ public final class BalancerHost implements AutoCloseable {
     }
 
     private void poll() {
-        polling = !nodes.isEmpty() || Files.exists(files().desired());
+        polling = !balancerNodes.isEmpty() || Files.exists(files().desired());
         if (!polling) {
             return;
         }
@@ -232,12 +232,12 @@ public final class BalancerHost implements AutoCloseable {
     private void report() throws IOException {
         Path file = processes.status();
         String version = DataPlaneFiles.version(file);
-        if (version.equals(reported) || nodes.isEmpty()) {
+        if (version.equals(reported) || balancerNodes.isEmpty()) {
             return;
         }
         Status status = DataPlaneFiles.read(file, Status.class);
         var all = new ArrayList<NodeReport>();
-        for (BalancerNode node : nodes) {
+        for (BalancerNode node : balancerNodes) {
             String error = wiringErrors.get(node.id());
             if (error != null) {
                 all.add(new NodeReport(node.id(), error, List.of()));

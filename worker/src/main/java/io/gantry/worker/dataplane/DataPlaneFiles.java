@@ -3,8 +3,8 @@ package io.gantry.worker.dataplane;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.traffic.NodeReport;
+import io.gantry.worker.network.WiredBalancerNode;
 import io.gantry.worker.network.WiredNameServer;
-import io.gantry.worker.network.WiredNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ record DataPlaneFiles(Path directory) {
      */
     record Desired(
             long sequence,
-            List<WiredNode> nodes,
+            List<WiredBalancerNode> nodes,
             List<WiredNameServer> nameServers,
             ServedClients.Desired serviceConnect,
             boolean retired) {

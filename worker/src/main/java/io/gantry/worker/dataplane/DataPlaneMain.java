@@ -5,7 +5,7 @@ import io.gantry.common.traffic.NodeReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import io.gantry.worker.serviceconnect.ListenerPorts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -42,7 +42,7 @@ public final class DataPlaneMain {
     private final DataPlaneProcess other;
     private final Keepalived keepalived;
     private final Vertx host = Transports.inHost();
-    private final Map<String, ServedNode> served = new TreeMap<>();
+    private final Map<String, ServedBalancerNode> served = new TreeMap<>();
     private final ServedNames names = new ServedNames();
     private final ServedClients clients;
     private Role role = Role.ALONE;
@@ -90,7 +90,7 @@ public final class DataPlaneMain {
         names.close();
         clients.close();
         keepalived.close();
-        served.values().forEach(ServedNode::close);
+        served.values().forEach(ServedBalancerNode::close);
         log.atInfo().log("data plane stopped");
     }
 
@@ -128,17 +128,17 @@ public final class DataPlaneMain {
         }
         role = role();
         names.reconcile(desired.nameServers());
-        for (WiredNode wired : desired.nodes()) {
+        for (WiredBalancerNode wired : desired.nodes()) {
             served.computeIfAbsent(
                             wired.node().id(),
-                            _ -> new ServedNode(host, SharedListeners.ofMachine(), files.accessLogs(), wired))
+                            _ -> new ServedBalancerNode(host, SharedListeners.ofMachine(), files.accessLogs(), wired))
                     .reconcile(wired, desired.sequence(), role);
         }
         if (role != Role.SUCCESSOR || !Keepalived.runsIn(other.files().directory())) {
             keepalived.reconcile(
                     served.values().stream()
-                            .filter(ServedNode::accepts)
-                            .map(ServedNode::wired)
+                            .filter(ServedBalancerNode::accepts)
+                            .map(ServedBalancerNode::wired)
                             .filter(wired -> wired.device() != null)
                             .toList(),
                     isWorkerConnected());
@@ -160,7 +160,7 @@ public final class DataPlaneMain {
         interval = now;
         var counts = new ArrayList<TrafficCounts>();
         for (Future<List<TrafficCounts>> taken : Stream.concat(
-                        served.values().stream().map(ServedNode::takeTraffic), clients.takeTraffic())
+                        served.values().stream().map(ServedBalancerNode::takeTraffic), clients.takeTraffic())
                 .toList()) {
             counts.addAll(taken.await(TrafficCounts.INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
         }
@@ -170,7 +170,7 @@ public final class DataPlaneMain {
         }
     }
 
-    private NodeReport report(ServedNode node) {
+    private NodeReport report(ServedBalancerNode node) {
         NodeReport report = node.report();
         return report.error() == null && node.wired().device() != null
                 ? new NodeReport(report.id(), keepalived.error(), report.targets())

@@ -1,7 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.PrivateDirectory;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -153,7 +153,7 @@ public final class DataPlaneProcess {
     }
 
     /** Writes a desired state that has only these balancer nodes. */
-    public void desire(long sequence, List<WiredNode> nodes) throws IOException {
+    public void desire(long sequence, List<WiredBalancerNode> nodes) throws IOException {
         PrivateDirectory.ensure(files.directory());
         DataPlaneFiles.write(
                 files.desired(),

@@ -2,7 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.doctor.Probe;
 import io.gantry.worker.network.BalancerFronts;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,10 +53,10 @@ final class Keepalived implements AutoCloseable {
      * @param inherited addresses that a predecessor left in place; as their master, keepalived claims them before the
      *     other balancer node misses it
      */
-    static String render(List<WiredNode> nodes, ToIntFunction<String> priorities, Set<String> inherited) {
+    static String render(List<WiredBalancerNode> nodes, ToIntFunction<String> priorities, Set<String> inherited) {
         var text =
                 new StringBuilder("global_defs {\n  vrrp_version 3\n  vrrp_mcast_group4 " + Probe.VRRP_GROUP + "\n}\n");
-        for (WiredNode wired : nodes) {
+        for (WiredBalancerNode wired : nodes) {
             String address = wired.node().address();
             text.append("""
                     vrrp_instance balancer_%1$s {
@@ -80,7 +80,7 @@ final class Keepalived implements AutoCloseable {
     }
 
     /** Starts, reloads or stops keepalived so that it offers the addresses of these balancer nodes. */
-    void reconcile(List<WiredNode> nodes, boolean current) throws IOException, InterruptedException {
+    void reconcile(List<WiredBalancerNode> nodes, boolean current) throws IOException, InterruptedException {
         if (nodes.isEmpty()) {
             close();
             return;

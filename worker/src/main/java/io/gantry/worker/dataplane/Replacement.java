@@ -158,7 +158,7 @@ final class Replacement {
     private boolean isDrained(long pid, Desired old, Duration since) throws IOException {
         // A balancer node that has stopped listening closes its connections by itself.
         boolean emulated = old.nodes().stream().anyMatch(wired -> wired.namespace() == null);
-        if (since.compareTo(emulated ? ServedNode.GRACE.plus(DRAIN_POLL) : DRAIN_POLL) < 0) {
+        if (since.compareTo(emulated ? ServedBalancerNode.GRACE.plus(DRAIN_POLL) : DRAIN_POLL) < 0) {
             return false;
         }
         if (Instant.now().isAfter(current.files().currentSince().plus(MAX_DRAIN))) {

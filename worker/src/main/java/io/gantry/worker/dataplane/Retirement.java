@@ -5,7 +5,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,8 +34,8 @@ final class Retirement {
      * @param stopListening for balancer nodes with emulated awsvpc, whose connections cannot be redirected
      */
     static Desired retired(Desired old, Desired latest, boolean stopListening) {
-        var nodes = new ArrayList<WiredNode>();
-        for (WiredNode wired : old.nodes()) {
+        var nodes = new ArrayList<WiredBalancerNode>();
+        for (WiredBalancerNode wired : old.nodes()) {
             latest.nodes().stream()
                     .filter(each -> each.node().id().equals(wired.node().id()))
                     .forEach(each -> nodes.add(retired(wired, each.node().config(), stopListening)));
@@ -47,10 +47,10 @@ final class Retirement {
      * A running balancer node keeps the address that it has bound. Naming another one takes it out of the comparison of
      * {@link SharedListeners}, where it would cut its connections or stop other balancer nodes.
      */
-    private static WiredNode retired(WiredNode wired, BalancerConfig latest, boolean stopListening) {
+    private static WiredBalancerNode retired(WiredBalancerNode wired, BalancerConfig latest, boolean stopListening) {
         BalancerNode node = wired.node();
         BalancerConfig config = withoutKeepAlive(latest);
-        return new WiredNode(
+        return new WiredBalancerNode(
                 new BalancerNode(
                         node.id(),
                         "retired-" + node.id(),

@@ -95,12 +95,12 @@ public final class NameServer implements AutoCloseable {
 
     private void accept() throws IOException {
         Socket client = tcp.accept().socket();
-        if (!startWithin(connections, () -> converse(client))) {
+        if (!startWithin(connections, () -> serveConnection(client))) {
             client.close();
         }
     }
 
-    private void converse(Socket client) throws IOException {
+    private void serveConnection(Socket client) throws IOException {
         try (client) {
             var input = new DataInputStream(client.getInputStream());
             while (tcp.isOpen()) {

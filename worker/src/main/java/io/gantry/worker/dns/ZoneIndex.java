@@ -34,7 +34,7 @@ final class ZoneIndex {
             @Nullable Name aliasOf) {}
 
     /** The records of one name; none if only names below it have some. */
-    final class Node {
+    final class NameRecords {
         private final SortedMap<Integer, List<Choice>> types = new TreeMap<>();
 
         /** Whether it has records other than those that every zone has. */
@@ -56,7 +56,7 @@ final class ZoneIndex {
             List<Choice> chosen = routing == RecordSet.Routing.WEIGHTED ? List.of(byWeight(choices, random)) : choices;
             Name alias = chosen.getFirst().aliasOf();
             if (alias != null) {
-                Node target = nodes.get(alias);
+                NameRecords target = recordsByName.get(alias);
                 return target == null || aliases == MAX_ALIASES ? List.of() : target.select(type, random, aliases + 1);
             }
             var records = new ArrayList<Record>(chosen.stream()
@@ -84,7 +84,7 @@ final class ZoneIndex {
     }
 
     private final Name origin;
-    private final Map<Name, Node> nodes = new HashMap<>();
+    private final Map<Name, NameRecords> recordsByName = new HashMap<>();
     private List<Record> negativeAuthority = List.of();
 
     /** Empty if the zone's name is malformed, so that the other zones are still served. */
@@ -102,7 +102,7 @@ final class ZoneIndex {
 
     private ZoneIndex(Zone zone) {
         origin = ZoneFileSyntax.name(zone.name());
-        nodes.put(origin, new Node());
+        recordsByName.put(origin, new NameRecords());
         for (RecordSet set : zone.records()) {
             try {
                 add(set);
@@ -125,13 +125,13 @@ final class ZoneIndex {
                 .map(value -> ZoneFileSyntax.record(name, set.type(), set.ttl(), value))
                 .toList();
         for (Name above = name; !above.equals(origin); above = parent(above)) {
-            nodes.computeIfAbsent(above, _ -> new Node());
+            recordsByName.computeIfAbsent(above, _ -> new NameRecords());
         }
         Name alias = set.aliasOf() == null ? null : ZoneFileSyntax.name(set.aliasOf());
         if (records.isEmpty() && alias == null) {
             return;
         }
-        Objects.requireNonNull(nodes.get(name))
+        Objects.requireNonNull(recordsByName.get(name))
                 .types
                 .computeIfAbsent(Type.value(set.type()), _ -> new ArrayList<>())
                 .add(new Choice(set.routing(), set.weight(), records, alias));
@@ -152,21 +152,21 @@ final class ZoneIndex {
     }
 
     /** The records of a name in this zone, or of the wildcard that matches it (RFC 4592). */
-    @Nullable Node find(Name name) {
+    @Nullable NameRecords find(Name name) {
         Name child = null;
         Name encloser = name;
-        while (!nodes.containsKey(encloser)) {
+        while (!recordsByName.containsKey(encloser)) {
             child = encloser;
             encloser = parent(encloser);
         }
-        return nodes.get(child == null ? name : child.wild(1));
+        return recordsByName.get(child == null ? name : child.wild(1));
     }
 
     /** The NS records that delegate a name to other servers; empty if this zone answers it. */
     List<Record> delegation(Name name, RandomGenerator random) {
         List<Record> highest = List.of();
         for (Name above = name; !above.equals(origin); above = parent(above)) {
-            Node node = nodes.get(above);
+            NameRecords node = recordsByName.get(above);
             if (node != null && node.types.containsKey(Type.NS)) {
                 highest = node.select(Type.NS, random);
             }

@@ -63,7 +63,7 @@ public final class Zones {
             boolean refused = zone == null && cnames == 0;
             return new Answer(refused ? Rcode.REFUSED : Rcode.NOERROR, false, List.of(), delegation);
         }
-        ZoneIndex.Node node = zone.find(name);
+        ZoneIndex.NameRecords node = zone.find(name);
         if (node == null) {
             return new Answer(Rcode.NXDOMAIN, true, List.of(), zone.negativeAuthority());
         }
@@ -89,7 +89,7 @@ public final class Zones {
             return zone;
         }
         zone = closest(partial, name);
-        ZoneIndex.Node node = zone == null ? null : zone.find(name);
+        ZoneIndex.NameRecords node = zone == null ? null : zone.find(name);
         return node != null && node.hasData() ? zone : null;
     }
 

@@ -6,8 +6,8 @@ import com.github.dockerjava.api.model.Network;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.Arn;
 import io.gantry.worker.core.FoundContainer;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.EngineKind;
 import io.gantry.worker.network.BridgeFilter;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
@@ -78,7 +78,7 @@ public final class AccountNetworks {
     }
 
     private synchronized String provide(String account) {
-        boolean podman = EngineKind.of(client) == EngineKind.PODMAN;
+        boolean podman = ContainerEngineKind.of(client) == ContainerEngineKind.PODMAN;
         if (!existing().contains(account)) {
             var labels = Map.of(DockerLabels.AGENT, agentId, ACCOUNT_LABEL, account);
             if (podman) {

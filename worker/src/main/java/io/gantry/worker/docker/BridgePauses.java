@@ -8,8 +8,8 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.docker.connection.DockerErrors;
-import io.gantry.worker.docker.connection.EngineKind;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
@@ -31,9 +31,9 @@ final class BridgePauses {
     private final DockerClient client;
     private final PauseContainers pauses;
     private final TaskNetworks networks;
-    private final EngineKind kind;
+    private final ContainerEngineKind kind;
 
-    BridgePauses(DockerClient client, PauseContainers pauses, TaskNetworks networks, EngineKind kind) {
+    BridgePauses(DockerClient client, PauseContainers pauses, TaskNetworks networks, ContainerEngineKind kind) {
         this.client = client;
         this.pauses = pauses;
         this.networks = networks;
@@ -71,7 +71,8 @@ final class BridgePauses {
         var labels = new TreeMap<>(Objects.requireNonNull(command.getLabels()));
         labels.putAll(DockerFacts.networkLabels(pause));
         // Docker's containers inherit the host name, and may not set one.
-        command.withHostName(kind == EngineKind.PODMAN ? pause.getConfig().getHostName() : "")
+        command.withHostName(
+                        kind == ContainerEngineKind.PODMAN ? pause.getConfig().getHostName() : "")
                 .withExposedPorts(List.of())
                 .withLabels(labels);
     }
@@ -89,7 +90,7 @@ final class BridgePauses {
                 pauses.start(id);
                 return id;
             } catch (DockerException failure) {
-                if (attempt == MAX_ATTEMPTS || !DockerErrors.saysPortTaken(failure)) {
+                if (attempt == MAX_ATTEMPTS || !DockerErrors.isPortConflict(failure)) {
                     throw failure;
                 }
                 client.removeContainerCmd(id).withForce(true).exec();

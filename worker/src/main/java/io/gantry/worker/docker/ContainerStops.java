@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class ContainerStops {
     private static final Logger log = LoggerFactory.getLogger(ContainerStops.class);
-    private static final int AT_A_TIME = 4;
-    private static final String USUAL_SIGNAL = "SIGTERM";
+    private static final int MAX_CONCURRENT_SIGNALS = 4;
+    private static final String DEFAULT_SIGNAL = "SIGTERM";
 
     private final DockerClient client;
     private final RunningContainers running;
-    private final Semaphore turns = new Semaphore(AT_A_TIME, true);
+    private final Semaphore signalPermits = new Semaphore(MAX_CONCURRENT_SIGNALS, true);
     private final Map<String, String> signals = new ConcurrentHashMap<>();
     private final Set<String> unwanted = ConcurrentHashMap.newKeySet();
 
@@ -56,7 +56,7 @@ final class ContainerStops {
     }
 
     /** Records a container's stop signal; call it before the container is stopped. */
-    void know(InspectContainerResponse container) {
+    void recordStopSignal(InspectContainerResponse container) {
         // The library has no getter for it, and keeps what it does not know at the root only.
         if (container.getRawValues().get("Config") instanceof Map<?, ?> config
                 && config.get("StopSignal") instanceof String own
@@ -71,27 +71,27 @@ final class ContainerStops {
 
     /** False if it does not run. */
     private boolean signal(String id) throws InterruptedException {
-        turns.acquire();
+        signalPermits.acquire();
         try {
-            String signal = signals.getOrDefault(id, USUAL_SIGNAL);
+            String signal = signals.getOrDefault(id, DEFAULT_SIGNAL);
             client.killContainerCmd(id).withSignal(signal).exec();
             return true;
         } catch (NotFoundException | ConflictException ended) {
             log.atDebug().addKeyValue("id", id).log("already stopped");
             return false;
         } finally {
-            turns.release();
+            signalPermits.release();
         }
     }
 
     private void kill(String id) throws InterruptedException {
-        turns.acquire();
+        signalPermits.acquire();
         try {
             client.killContainerCmd(id).exec();
         } catch (NotFoundException | ConflictException ended) {
             log.atDebug().addKeyValue("id", id).log("ended by itself");
         } finally {
-            turns.release();
+            signalPermits.release();
         }
     }
 

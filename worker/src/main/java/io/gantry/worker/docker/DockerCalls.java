@@ -14,7 +14,7 @@ import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.OtherEnd;
+import io.gantry.worker.runtime.StreamPeer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class DockerCalls implements ContainerStreams.Calls {
     }
 
     @Override
-    public void serve(String taskArn, @Nullable String engineId, OtherEnd node) throws IOException {
+    public void serve(String taskArn, @Nullable String engineId, StreamPeer node) throws IOException {
         if (engineId == null) {
             Objects.requireNonNull(calls).serveFunction(taskArn, node);
         } else {

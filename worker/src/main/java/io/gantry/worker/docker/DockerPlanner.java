@@ -37,10 +37,11 @@ final class DockerPlanner {
      * @param inVpc whether the pause container is attached to a VPC, not to the bridge
      * @param efsSources the path of each EFS volume, by its name
      */
-    record Frame(
+    record TaskResources(
             @Nullable String pauseId, @Nullable String cgroupParent, boolean inVpc, Map<String, Path> efsSources) {}
 
-    CreateContainerCmd plan(DockerClient client, AcsTask task, AcsContainer container, PortPlan ports, Frame shared) {
+    CreateContainerCmd plan(
+            DockerClient client, AcsTask task, AcsContainer container, PortPlan ports, TaskResources shared) {
         DockerConfigMerge merge = DockerConfigMerge.of(container);
         HostConfig host = HostConfig.newHostConfig();
         NamespacePlan.applyNetwork(task, container, host);
@@ -72,7 +73,11 @@ final class DockerPlanner {
     }
 
     private List<String> environment(
-            DockerClient client, AcsTask task, AcsContainer container, @Nullable String networkMode, Frame shared) {
+            DockerClient client,
+            AcsTask task,
+            AcsContainer container,
+            @Nullable String networkMode,
+            TaskResources shared) {
         Map<String, String> environment = new TreeMap<>();
         String workerAddress = switch (String.valueOf(networkMode)) {
             case "host" -> "127.0.0.1";

@@ -16,12 +16,12 @@ import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.core.RuntimeFacts;
 import io.gantry.worker.docker.cgroup.TaskCgroups;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.docker.connection.DockerErrors;
-import io.gantry.worker.docker.connection.EngineKind;
 import io.gantry.worker.docker.image.ContainerImages;
 import io.gantry.worker.docker.image.DockerImages;
-import io.gantry.worker.docker.image.ImageMemory;
+import io.gantry.worker.docker.image.PulledImages;
 import io.gantry.worker.docker.output.DockerStreams;
 import io.gantry.worker.docker.stats.DockerStats;
 import io.gantry.worker.docker.stats.KernelUsage;
@@ -55,7 +55,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(DockerRuntime.class);
 
     /** When hundreds of containers are adopted, waiting for each answer would take seconds. */
-    private static final int INSPECTIONS_AT_A_TIME = 8;
+    private static final int MAX_CONCURRENT_INSPECTIONS = 8;
 
     private final DockerClient client;
     private final Consumer<AgentEvent> events;
@@ -65,11 +65,11 @@ public final class DockerRuntime implements ContainerRuntime {
     private final AccountNetworks accounts;
     private final Info info;
     private final TaskCgroups cgroups;
-    private final ContainerMaker maker;
+    private final ContainerCreator creator;
     private final DockerCalls calls;
     private final ContainerNeeds needs;
     private final TaskVolumes volumes;
-    private final DockerTidying tidying;
+    private final DockerCleaner cleaner;
     private final TaskCleanups cleanups = new TaskCleanups();
     private final DockerWatch watch;
     private final @Nullable PodmanHealthChecks healthChecks;
@@ -97,11 +97,11 @@ public final class DockerRuntime implements ContainerRuntime {
         pauses = new PauseContainers(client, settings, accounts);
         info = client.infoCmd().exec();
         cgroups = TaskCgroups.detect(info, DockerConnection.isLocal());
-        EngineKind kind = EngineKind.of(client);
+        ContainerEngineKind kind = ContainerEngineKind.of(client);
         calls = new DockerCalls(client, settings);
         streams = new DockerStreams(client, calls.isSupported() ? calls : null);
         firelens = new DockerFirelens(client, settings, info, needs, streams);
-        maker = new ContainerMaker(
+        creator = new ContainerCreator(
                 client,
                 settings,
                 new DockerPlanner(settings, injected, bridgeGateway),
@@ -113,12 +113,12 @@ public final class DockerRuntime implements ContainerRuntime {
                 calls,
                 info);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
-        ImageMemory memory = new ImageMemory(settings.images().memory());
+        PulledImages memory = new PulledImages(settings.images().memory());
         var pulls = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);
         images = new ContainerImages(pulls, needs, settings.images().mirrors());
-        tidying = new DockerTidying(client, settings, memory, pulls);
+        cleaner = new DockerCleaner(client, settings, memory, pulls);
         watch = new DockerWatch(client, settings.agentId(), events.andThen(calls::observe));
-        healthChecks = kind == EngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
+        healthChecks = kind == ContainerEngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
         stats = new DockerStats(client, kernel);
 
         guards = new DockerGuards(client, settings.agentId());
@@ -179,7 +179,7 @@ public final class DockerRuntime implements ContainerRuntime {
         if (storage.isEnforced()) {
             names.add(HostGuarantee.EPHEMERAL_STORAGE.capability());
         }
-        if (cgroups.work()) {
+        if (cgroups.areSupported()) {
             names.add("ecs.capability.task-cpu-mem-limit");
         }
         return names;
@@ -192,9 +192,9 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public List<FoundContainer> adopt() {
-        pauses.removeLonely();
+        pauses.removeOrphaned();
         List<FoundContainer> found = watch.list().stream()
-                .gather(Gatherers.mapConcurrent(INSPECTIONS_AT_A_TIME, one -> inspect(one.getId())))
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_INSPECTIONS, one -> inspect(one.getId())))
                 .filter(Objects::nonNull)
                 .toList();
         for (FoundContainer one : found) {
@@ -211,16 +211,16 @@ public final class DockerRuntime implements ContainerRuntime {
     private @Nullable FoundContainer inspect(String id) {
         try {
             InspectContainerResponse now = client.inspectContainerCmd(id).exec();
-            know(now);
+            register(now);
             return DockerFacts.found(now);
         } catch (NotFoundException removed) {
             return null;
         }
     }
 
-    private void know(InspectContainerResponse now) {
-        watch.know(now);
-        stats.know(now);
+    private void register(InspectContainerResponse now) {
+        watch.recordStopSignal(now);
+        stats.recordPid(now);
         firelens.observe(now);
         storage.observe(now);
         FoundContainer found = healthChecks == null ? null : DockerFacts.found(now);
@@ -248,7 +248,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private String make(AgentAction.Create order) throws IOException, InterruptedException {
         AcsTask task = order.task();
         try {
-            return maker.make(new AgentAction.Create(
+            return creator.make(new AgentAction.Create(
                     order.key(),
                     task,
                     firelens.prepare(task, needs.complete(task, order.container()))
@@ -266,7 +266,7 @@ public final class DockerRuntime implements ContainerRuntime {
             watch.runs(order.key(), order.runtimeId());
             String id;
             try {
-                id = maker.start(order.key(), order.runtimeId());
+                id = creator.start(order.key(), order.runtimeId());
             } catch (RuntimeException failure) {
                 requireRunning(order, failure);
                 id = order.runtimeId();
@@ -274,7 +274,7 @@ public final class DockerRuntime implements ContainerRuntime {
             watch.runs(order.key(), id);
             calls.runs(order.key(), id);
             InspectContainerResponse now = client.inspectContainerCmd(id).exec();
-            know(now);
+            register(now);
             RuntimeFacts facts = DockerFacts.facts(now);
             events.accept(new AgentEvent.Started(order.key(), facts));
         });
@@ -295,8 +295,8 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     @Override
-    public void callOff(AgentAction.CallOff order) {
-        work.callOff(order.key(), order.stage());
+    public void cancel(AgentAction.Cancel order) {
+        work.cancel(order.key(), order.stage());
     }
 
     @Override
@@ -329,7 +329,7 @@ public final class DockerRuntime implements ContainerRuntime {
         volumes.release();
         cleanups.submit(order.task().arn(), () -> {
             storage.release(order.task().arn());
-            maker.release(order.task());
+            creator.release(order.task());
         });
     }
 
@@ -338,13 +338,13 @@ public final class DockerRuntime implements ContainerRuntime {
         images.forget(order.task());
         cleanups.submit(order.task().arn(), () -> {
             storage.release(order.task().arn());
-            maker.removeAll(order.task(), order.runtimeIds());
+            creator.removeAll(order.task(), order.runtimeIds());
         });
     }
 
     @Override
-    public void tidy(Supplier<? extends Collection<AcsTask>> known) {
-        tidying.tidy(known);
+    public void cleanUp(Supplier<? extends Collection<AcsTask>> known) {
+        cleaner.cleanUp(known);
         try {
             accounts.removeUnused(known);
         } catch (RuntimeException failure) {
@@ -354,7 +354,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void removeStray(AgentAction.RemoveStray order) {
-        work.begin(order.key(), Stage.STOP, () -> maker.removeStray(order.key(), order.runtimeId()));
+        work.begin(order.key(), Stage.STOP, () -> creator.removeStray(order.key(), order.runtimeId()));
     }
 
     @Override
@@ -363,7 +363,7 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     @Override
-    public boolean handsOutGpus() {
+    public boolean supportsGpus() {
         return true;
     }
 

@@ -38,7 +38,7 @@ public record DockerSettings(
                 agentId,
                 cluster,
                 pullBehavior,
-                ImageSettings.usual(),
+                ImageSettings.defaults(),
                 TaskNetworks.DISABLED,
                 TaskVolumes.NONE,
                 null,

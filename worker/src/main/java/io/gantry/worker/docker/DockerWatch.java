@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class DockerWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DockerWatch.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
-    private static final Duration STREAM_PATIENCE = Duration.ofSeconds(1);
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(60);
+    private static final Duration MIN_RECONNECT_DELAY = Duration.ofMillis(250);
+    private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(10);
+    private static final Duration STREAM_START_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(60);
     private static final Duration UNWANTED_AFTER = Duration.ofSeconds(10);
     private static final String INTERNAL = "~internal~";
     static final String VANISHED = "ContainerVanishedError: the container is gone from the engine";
@@ -44,7 +44,7 @@ final class DockerWatch implements AutoCloseable {
     private final LoopThread loop = new LoopThread("docker-watch");
     private volatile boolean closed;
     private volatile @Nullable Stream stream;
-    private Duration pause = FIRST_PAUSE;
+    private Duration reconnectDelay = MIN_RECONNECT_DELAY;
     private boolean lost;
     private Set<String> unwanted = Set.of();
 
@@ -57,7 +57,7 @@ final class DockerWatch implements AutoCloseable {
 
     void start() {
         loop.run(this::connect);
-        loop.after(LOOK_INTERVAL, this::lookRegularly);
+        loop.after(RECONCILE_INTERVAL, this::reconcilePeriodically);
     }
 
     /** Reports the container's next exit, once. To be called before it begins. */
@@ -71,14 +71,14 @@ final class DockerWatch implements AutoCloseable {
     }
 
     /** Records a container's stop signal. */
-    void know(InspectContainerResponse container) {
-        stops.know(container);
+    void recordStopSignal(InspectContainerResponse container) {
+        stops.recordStopSignal(container);
     }
 
     /** Stops a container and reports its exit, also if it has ended before. */
     void stop(ContainerKey key, String id, long timeoutMillis) throws InterruptedException {
         stops.stop(id, timeoutMillis);
-        lookAt(key, id);
+        inspectInBackground(key, id);
     }
 
     Map<ContainerKey, String> running() {
@@ -97,21 +97,21 @@ final class DockerWatch implements AutoCloseable {
                     .withEventTypeFilter("container")
                     .exec(fresh);
             // Some engines send no response until the first event.
-            loop.after(STREAM_PATIENCE, () -> lookOnceStarted(fresh));
+            loop.after(STREAM_START_TIMEOUT, () -> reconcileUnlessStreamStarted(fresh));
         } catch (RuntimeException failure) {
             fresh.onError(failure);
         }
     }
 
-    private void lookOnceStarted(Stream fresh) {
+    private void reconcileUnlessStreamStarted(Stream fresh) {
         if (stream == fresh && !fresh.started) {
-            attempt(this::look);
+            attempt(this::reconcile);
         }
     }
 
-    private void lookRegularly() {
-        attempt(this::look);
-        loop.after(LOOK_INTERVAL, this::lookRegularly);
+    private void reconcilePeriodically() {
+        attempt(this::reconcile);
+        loop.after(RECONCILE_INTERVAL, this::reconcilePeriodically);
     }
 
     /** Logs a failed query; the next periodic reconciliation makes up for it. */
@@ -120,13 +120,13 @@ final class DockerWatch implements AutoCloseable {
             query.run();
         } catch (RuntimeException failure) {
             if (!closed) {
-                log.atWarn().addKeyValue("error", PullErrors.words(failure)).log("engine does not answer");
+                log.atWarn().addKeyValue("error", PullErrors.errorText(failure)).log("engine does not answer");
             }
         }
     }
 
     /** Compares the tracked runs with the engine's containers, to find missed events. */
-    private void look() {
+    private void reconcile() {
         List<RunningContainers.Run> before = running.all();
         Map<String, Container> there = new HashMap<>();
         list().forEach(one -> there.put(one.getId(), one));
@@ -173,7 +173,7 @@ final class DockerWatch implements AutoCloseable {
         }
         unwanted = seen;
         if (!seen.isEmpty()) {
-            loop.after(UNWANTED_AFTER, () -> attempt(this::look));
+            loop.after(UNWANTED_AFTER, () -> attempt(this::reconcile));
         }
     }
 
@@ -197,11 +197,11 @@ final class DockerWatch implements AutoCloseable {
     }
 
     /** Inspects a container in the background, and reports its exit if it has ended. */
-    void lookAt(ContainerKey key, String id) {
+    void inspectInBackground(ContainerKey key, String id) {
         inBackground(() -> running.inspect(running.orNew(key, id), vanished()));
     }
 
-    private void happened(Event event) {
+    private void handleEvent(Event event) {
         var actor = event.getActor();
         Map<String, String> attributes = actor == null ? null : actor.getAttributes();
         ContainerKey key = attributes == null ? null : DockerLabels.key(attributes);
@@ -216,7 +216,7 @@ final class DockerWatch implements AutoCloseable {
         RunningContainers.Run run = running.of(key, id);
         if (action.equals("start") && run == null) {
             // Also what begins only after we gave up waiting for it.
-            loop.after(UNWANTED_AFTER, () -> attempt(this::look));
+            loop.after(UNWANTED_AFTER, () -> attempt(this::reconcile));
         } else if (run == null) {
             return;
         } else if (action.equals("oom")) {
@@ -259,25 +259,25 @@ final class DockerWatch implements AutoCloseable {
                     log.atInfo().log("engine answers again");
                 }
                 lost = false;
-                pause = FIRST_PAUSE;
-                attempt(DockerWatch.this::look);
+                reconnectDelay = MIN_RECONNECT_DELAY;
+                attempt(DockerWatch.this::reconcile);
             });
         }
 
         @Override
         public void onNext(Event event) {
-            attempt(() -> happened(event));
+            attempt(() -> handleEvent(event));
         }
 
         @Override
         public void onError(Throwable failure) {
             if (!closed) {
-                loop.run(() -> tellLoss(failure));
+                loop.run(() -> logDisconnect(failure));
                 onComplete();
             }
         }
 
-        private void tellLoss(Throwable failure) {
+        private void logDisconnect(Throwable failure) {
             if (!lost) {
                 lost = true;
                 log.atWarn()
@@ -291,9 +291,9 @@ final class DockerWatch implements AutoCloseable {
             loop.run(() -> {
                 if (!closed && stream == this) {
                     stream = null;
-                    loop.after(pause, DockerWatch.this::connect);
-                    Duration longer = pause.multipliedBy(2);
-                    pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+                    loop.after(reconnectDelay, DockerWatch.this::connect);
+                    Duration longer = reconnectDelay.multipliedBy(2);
+                    reconnectDelay = longer.compareTo(MAX_RECONNECT_DELAY) > 0 ? MAX_RECONNECT_DELAY : longer;
                 }
             });
         }

@@ -6,7 +6,7 @@ import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.Ulimit;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.docker.cgroup.TaskLimits;
-import io.gantry.worker.docker.connection.EngineKind;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,10 +16,10 @@ final class FargatePlan {
     private final OpenFilesLimit openFiles;
     private final boolean logsToFiles;
 
-    FargatePlan(OpenFilesLimit openFiles, EngineKind kind, Info engine) {
+    FargatePlan(OpenFilesLimit openFiles, ContainerEngineKind kind, Info engine) {
         this.openFiles = openFiles;
         // Podman does not report its default driver, which can be a file without a limit.
-        logsToFiles = kind == EngineKind.PODMAN || "json-file".equals(engine.getLoggingDriver());
+        logsToFiles = kind == ContainerEngineKind.PODMAN || "json-file".equals(engine.getLoggingDriver());
     }
 
     /** What the definition has set in {@code host} stays. */

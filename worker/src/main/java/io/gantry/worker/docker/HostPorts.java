@@ -48,7 +48,7 @@ final class HostPorts {
      *
      * @throws EngineException if there is no such range
      */
-    synchronized int row(int size, InternetProtocol protocol) {
+    synchronized int freeRange(int size, InternetProtocol protocol) {
         int begin = next;
         int length = 0;
         // Once around, and one range further for one that lies across the beginning.

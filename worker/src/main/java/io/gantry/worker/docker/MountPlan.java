@@ -93,7 +93,7 @@ final class MountPlan {
                         .withTarget(point.containerPath())
                         .withReadOnly(efs.readOnly() || Boolean.TRUE.equals(point.readOnly())));
                 host.withMounts(mounts);
-                if (efs.user() != null && PosixUserMounts.obstacle() != null) {
+                if (efs.user() != null && PosixUserMounts.unsupportedReason() != null) {
                     addGroups(efs.user(), host);
                 }
             }

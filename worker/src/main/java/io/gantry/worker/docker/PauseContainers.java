@@ -212,7 +212,7 @@ final class PauseContainers {
     }
 
     /** Removes those whose tasks have no other container, as no later cleanup would. */
-    void removeLonely() {
+    void removeOrphaned() {
         for (Container pause : list(Map.of())) {
             String task = String.valueOf(pause.getLabels().get(DockerLabels.TASK_ARN));
             if (hasNoOther(task)) {

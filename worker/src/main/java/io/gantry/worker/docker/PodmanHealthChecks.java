@@ -5,8 +5,8 @@ import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HealthCheck;
+import io.gantry.worker.docker.connection.ContainerEngineSocket;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.EngineSocket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -69,7 +69,8 @@ final class PodmanHealthChecks implements AutoCloseable {
                     last = lastCheck(now);
                     if (triggering) {
                         // The response begins when the check has ended.
-                        EngineSocket.get(DockerConnection.settings(), "/libpod/containers/" + id + "/healthcheck")
+                        ContainerEngineSocket.get(
+                                        DockerConnection.settings(), "/libpod/containers/" + id + "/healthcheck")
                                 .close();
                         checked.run();
                     }

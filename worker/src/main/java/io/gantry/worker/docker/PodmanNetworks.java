@@ -1,8 +1,8 @@
 package io.gantry.worker.docker;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.worker.docker.connection.ContainerEngineSocket;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.EngineSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -18,7 +18,7 @@ final class PodmanNetworks {
         Map<String, Object> network = Map.of(
                 "name", name, "driver", "bridge", "network_interface", device, "dns_enabled", false, "labels", labels);
         try {
-            EngineSocket.post(
+            ContainerEngineSocket.post(
                     DockerConnection.settings(),
                     "/v4.0.0/libpod/networks/create",
                     AcsJson.mapper().writeValueAsBytes(network));

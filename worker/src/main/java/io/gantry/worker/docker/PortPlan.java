@@ -74,13 +74,13 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
                 // Host port 0 leaves the choice to the container engine, from the kernel's ephemeral range.
                 int hostPort = orZero(mapping.hostPort());
                 if (hostPort == 0 && keepsDynamicPorts(container)) {
-                    hostPort = hostPorts.row(1, protocol);
+                    hostPort = hostPorts.freeRange(1, protocol);
                 }
                 bindings.bind(port, Ports.Binding.bindPort(hostPort));
                 continue;
             }
             PortRange range = PortRange.parse(text);
-            int first = hostPorts.row(range.size(), protocol);
+            int first = hostPorts.freeRange(range.size(), protocol);
             for (int offset = 0; offset < range.size(); offset++) {
                 ExposedPort port = new ExposedPort(range.first() + offset, protocol);
                 exposed.add(port);

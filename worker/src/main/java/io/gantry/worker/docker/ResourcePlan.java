@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /** Plans a container's CPU, memory and GPU limits. */
 final class ResourcePlan {
     private static final long MIB = 1L << 20;
-    private static final int LOWEST_SHARES = 2;
-    private static final int LOWEST_MEMORY_MIB = 6;
+    private static final int MIN_SHARES = 2;
+    private static final int MIN_MEMORY_MIB = 6;
 
     private ResourcePlan() {}
 
     static void apply(AcsTask task, AcsContainer container, @Nullable String cgroupParent, HostConfig host) {
-        host.withCpuShares(Math.max(LOWEST_SHARES, orZero(container.cpu())));
+        host.withCpuShares(Math.max(MIN_SHARES, orZero(container.cpu())));
         int own = orZero(container.memory());
         int memoryMib = own > 0 ? own : orZero(task.memory());
         if (memoryMib > 0) {
-            host.withMemory(Math.max(LOWEST_MEMORY_MIB, memoryMib) * MIB);
+            host.withMemory(Math.max(MIN_MEMORY_MIB, memoryMib) * MIB);
         }
         if (cgroupParent != null) {
             host.withCgroupParent(cgroupParent);

@@ -153,7 +153,7 @@ final class RunningContainers {
                 ended(run, OomKills.explain(exit, () -> wasOomKilled(run)));
             }
         } else if (seen.getState().getHealth() != null) {
-            felt(run.key(), seen);
+            reportHealth(run.key(), seen);
         }
     }
 
@@ -178,7 +178,7 @@ final class RunningContainers {
         }
     }
 
-    private void felt(ContainerKey key, InspectContainerResponse seen) {
+    private void reportHealth(ContainerKey key, InspectContainerResponse seen) {
         var state = seen.getState().getHealth();
         if (state == null || !DockerFacts.labels(seen).containsKey(DockerLabels.REPORTS_HEALTH)) {
             return;

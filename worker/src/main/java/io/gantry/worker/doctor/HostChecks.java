@@ -5,8 +5,8 @@ import io.gantry.common.doctor.Finding.Severity;
 import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.doctor.LocalAddresses;
 import io.gantry.common.doctor.Probe;
-import io.gantry.worker.docker.EngineChecks;
-import io.gantry.worker.docker.connection.UsualEngine;
+import io.gantry.worker.docker.ContainerEngineChecks;
+import io.gantry.worker.docker.connection.ContainerEngineDetector;
 import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.network.WireGuardIdentity;
@@ -23,10 +23,11 @@ import java.util.List;
  * @param directories where the worker writes, its data directory first
  * @param nodes the worker's endpoints; empty if it has not joined
  */
-public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Path> directories, List<URI> nodes) {
+public record HostChecks(
+        NetworkSettings.Mode awsvpc, ContainerEngineUse engine, List<Path> directories, List<URI> nodes) {
 
     /** Whether the worker needs Docker or Podman. */
-    public enum EngineUse {
+    public enum ContainerEngineUse {
         NONE,
         OPTIONAL,
         REQUIRED
@@ -40,10 +41,10 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
     public List<Finding> cheap() {
         var findings = new ArrayList<Finding>();
         var watched = new ArrayList<>(directories);
-        if (engine != EngineUse.NONE) {
+        if (engine != ContainerEngineUse.NONE) {
             findings.addAll(kernel().cgroups());
-            Severity severity = engine == EngineUse.REQUIRED ? Severity.ERROR : Severity.WARNING;
-            try (var checks = new EngineChecks()) {
+            Severity severity = engine == ContainerEngineUse.REQUIRED ? Severity.ERROR : Severity.WARNING;
+            try (var checks = new ContainerEngineChecks()) {
                 findings.addAll(checks.engine(severity, watched::add));
             }
         }
@@ -61,7 +62,7 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
         if (root) {
             findings.addAll(networks ? kernel().network(severity) : List.of());
             findings.addAll(kernel().devices());
-            findings.addAll(kernel().encryption(WireGuardIdentity::obstacle, Cryptsetup::isAvailable));
+            findings.addAll(kernel().encryption(WireGuardIdentity::unsupportedReason, Cryptsetup::isAvailable));
         } else {
             findings.add(HostCheck.KERNEL.warning(
                     "without root, the kernel's features can be neither checked nor used: awsvpc is emulated, and EBS volumes do not work",
@@ -69,7 +70,7 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
         }
         findings.addAll(new ToolChecks(Executables::find).run(severity));
         if (!registries().isEmpty()) {
-            try (var checks = new EngineChecks()) {
+            try (var checks = new ContainerEngineChecks()) {
                 registries().forEach(node -> findings.addAll(checks.trust(node)));
             }
         }
@@ -78,7 +79,8 @@ public record HostChecks(NetworkSettings.Mode awsvpc, EngineUse engine, List<Pat
 
     /** The registries that a container engine must be told to trust; Docker trusts the loopback. */
     public List<String> registries() {
-        return engine == EngineUse.NONE || (engine == EngineUse.OPTIONAL && !UsualEngine.isLikely())
+        return engine == ContainerEngineUse.NONE
+                        || (engine == ContainerEngineUse.OPTIONAL && !ContainerEngineDetector.isLikely())
                 ? List.of()
                 : nodes.stream()
                         .map(URI::getAuthority)

@@ -101,7 +101,7 @@ public final class EfsMounts {
                         .allMatch(each -> runsAs(each, user))) {
             return null;
         }
-        String unsupportedReason = PosixUserMounts.obstacle();
+        String unsupportedReason = PosixUserMounts.unsupportedReason();
         if (unsupportedReason == null) {
             return user;
         }

@@ -61,7 +61,7 @@ public final class PosixUserMounts {
     private PosixUserMounts() {}
 
     /** Why this worker cannot enforce users, or null. */
-    public static @Nullable String obstacle() {
+    public static @Nullable String unsupportedReason() {
         if (!Files.isWritable(Path.of("/run")) || !Files.exists(Path.of("/dev/fuse"))) {
             return "the worker must run as root and have /dev/fuse";
         }

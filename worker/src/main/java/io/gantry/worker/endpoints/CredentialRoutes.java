@@ -28,7 +28,7 @@ final class CredentialRoutes {
             return tasks.expectsCredentials(id)
                     ? error(503, "CredentialsUninitialized", version, "Credentials uninitialized for ID")
                     : error(400, "InvalidIdInRequest", version, "Credentials not found")
-                            .fromStranger();
+                            .withUnknownId();
         }
         return Reply.json(
                 200,

@@ -170,7 +170,7 @@ public final class EndpointServer implements AutoCloseable {
 
     private Reply answer(Request request) {
         Reply own = routes.answer(request);
-        if (own.stranger() && !request.forwarded()) {
+        if (own.unknownId() && !request.forwarded()) {
             Reply other = forwarding.ask(request);
             return other == null ? own : other;
         }

@@ -82,7 +82,7 @@ final class FaultRoutes {
         LocalTasks.Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
             return error(404, "unable to lookup container: " + request.segment(1))
-                    .fromStranger();
+                    .withUnknownId();
         }
         return answer(caller.task().spec(), (verb.equals("status") ? "check status" : verb) + ' ' + fault, operation);
     }

@@ -38,21 +38,22 @@ final class Forwarding implements AutoCloseable {
     }
 
     /** One worker's reply; null if it does not know the id. */
-    private record Heard(@Nullable Reply reply) {}
+    private record PeerReply(@Nullable Reply reply) {}
 
     /** The answer of the worker that knows the id; null if none does. Blocks. */
     @Nullable Reply ask(Request request) {
         List<Registrations.Peer> peers = registrations.others();
-        BlockingQueue<Heard> replies = new LinkedBlockingQueue<>();
+        BlockingQueue<PeerReply> replies = new LinkedBlockingQueue<>();
         for (Registrations.Peer peer : peers) {
             var _ = http.get()
                     .sendAsync(forwarded(request, peer), BodyHandlers.ofString())
-                    .whenComplete((answer, failure) -> replies.add(new Heard(failure == null ? reply(answer) : null)));
+                    .whenComplete(
+                            (answer, failure) -> replies.add(new PeerReply(failure == null ? reply(answer) : null)));
         }
         long end = System.nanoTime() + LIMIT.toNanos();
         try {
             for (int left = peers.size(); left > 0; left--) {
-                Heard next = replies.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                PeerReply next = replies.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (next == null) {
                     return null;
                 }
@@ -90,7 +91,7 @@ final class Forwarding implements AutoCloseable {
     }
 
     private static @Nullable Reply reply(HttpResponse<String> answer) {
-        return answer.headers().firstValue(HttpFront.STRANGER).isPresent()
+        return answer.headers().firstValue(HttpFront.UNKNOWN_ID).isPresent()
                 ? null
                 : new Reply(
                         answer.statusCode(),

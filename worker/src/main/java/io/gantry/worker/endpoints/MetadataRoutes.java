@@ -44,13 +44,13 @@ final class MetadataRoutes {
     /** Answers a request whose first segment is the version and whose second names a container. */
     Reply answer(Request request) {
         boolean four = request.segment(0).equals("v4");
-        Question resource = question(request);
+        Resource resource = resourceOf(request);
         if (resource == null) {
             return Reply.notFound();
         }
         Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
-            return unknown(four, resource, request.segment(1)).fromStranger();
+            return unknown(four, resource, request.segment(1)).withUnknownId();
         }
         return switch (resource) {
             case CONTAINER -> Reply.json(200, container(caller, four));
@@ -65,7 +65,7 @@ final class MetadataRoutes {
     }
 
     /** The requested resource, and its handler's name in errors. */
-    private enum Question {
+    private enum Resource {
         CONTAINER("container metadata"),
         TASK("task metadata"),
         TASK_WITH_TAGS("task metadata"),
@@ -76,37 +76,37 @@ final class MetadataRoutes {
 
         private final String handler;
 
-        Question(String handler) {
+        Resource(String handler) {
             this.handler = handler;
         }
     }
 
-    private static @Nullable Question question(Request request) {
+    private static @Nullable Resource resourceOf(Request request) {
         int segments = request.segments();
         String what = request.segment(2);
         if (what.equals("associations") && segments > 3) {
-            return segments == 4 ? Question.ASSOCIATIONS : Question.ASSOCIATION;
+            return segments == 4 ? Resource.ASSOCIATIONS : Resource.ASSOCIATION;
         }
         return switch (segments) {
-            case 2 -> Question.CONTAINER;
+            case 2 -> Resource.CONTAINER;
             case 3 ->
                 switch (what) {
-                    case "task" -> Question.TASK;
-                    case "taskWithTags" -> Question.TASK_WITH_TAGS;
-                    case "stats" -> Question.STATS;
+                    case "task" -> Resource.TASK;
+                    case "taskWithTags" -> Resource.TASK_WITH_TAGS;
+                    case "stats" -> Resource.STATS;
                     default -> null;
                 };
-            case 4 -> what.equals("task") && request.segment(3).equals("stats") ? Question.TASK_STATS : null;
+            case 4 -> what.equals("task") && request.segment(3).equals("stats") ? Resource.TASK_STATS : null;
             default -> null;
         };
     }
 
-    private static Reply unknown(boolean four, Question resource, String id) {
+    private static Reply unknown(boolean four, Resource resource, String id) {
         boolean ofTask = switch (resource) {
             case CONTAINER, ASSOCIATIONS -> false;
             case TASK, TASK_WITH_TAGS, STATS, TASK_STATS, ASSOCIATION -> true;
         };
-        String container = resource == Question.ASSOCIATIONS ? "container id" : "container ID";
+        String container = resource == Resource.ASSOCIATIONS ? "container id" : "container ID";
         String text = "%s %s handler: unable to get %s from request: unable to get %s from v3 endpoint ID: %s"
                 .formatted(
                         four ? "V4" : "V3",
@@ -114,7 +114,7 @@ final class MetadataRoutes {
                         ofTask ? "task arn" : container,
                         ofTask ? "task Arn" : "docker ID",
                         id);
-        boolean association = resource == Question.ASSOCIATIONS || resource == Question.ASSOCIATION;
+        boolean association = resource == Resource.ASSOCIATIONS || resource == Resource.ASSOCIATION;
         return Reply.message(association ? 400 : four ? 404 : 500, text);
     }
 

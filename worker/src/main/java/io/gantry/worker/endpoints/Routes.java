@@ -48,7 +48,8 @@ final class Routes {
             case "v1" ->
                 request.path().equals("/v1/credentials") ? credentials.answer(1, id(request)) : Reply.notFound();
             case "api" -> request.segment(2).equals("fault") ? faults.answer(request) : api(request);
-            case "gantry" -> request.path().equals(HttpFront.WHO) ? Reply.text(200, identity) : Reply.notFound();
+            case "gantry" ->
+                request.path().equals(HttpFront.IDENTITY_PATH) ? Reply.text(200, identity) : Reply.notFound();
             default -> Reply.notFound();
         };
     }

@@ -26,22 +26,22 @@ final class SharedAddress implements AutoCloseable {
     private static final int READ_TIMEOUT_MILLIS = 3_000;
 
     /** Longer than any worker's identity. */
-    private static final int MOST_BYTES = 1_000;
+    private static final int MAX_IDENTITY_BYTES = 1_000;
 
-    private static final int MOST_MISSES = 5;
+    private static final int MAX_MISSES = 5;
 
     /** What all workers' identities begin with. */
     static final String IDENTITY = "gantry ";
 
     private final String address;
-    private final URI who;
+    private final URI identityUri;
     private final Machine machine;
     private final HttpFront front;
     private final String identity;
     private final Timers timers;
     private volatile @Nullable HttpServer server;
     private int misses;
-    private String said = "";
+    private String loggedReason = "";
     private volatile boolean available;
     private volatile boolean closed;
 
@@ -54,7 +54,7 @@ final class SharedAddress implements AutoCloseable {
      */
     SharedAddress(String address, int port, Machine machine, HttpFront front, String identity, Timers timers) {
         this.address = address;
-        who = URI.create("http://" + address + ':' + port + HttpFront.WHO);
+        identityUri = URI.create("http://" + address + ':' + port + HttpFront.IDENTITY_PATH);
         this.machine = machine;
         this.front = front;
         this.identity = identity;
@@ -78,10 +78,10 @@ final class SharedAddress implements AutoCloseable {
         Machine.Preparation prepared = machine.prepare();
         if (prepared.obstacle() != null) {
             release();
-            judge(false, prepared.obstacle());
+            setAvailable(false, prepared.obstacle());
         } else {
             claim(prepared.port());
-            look();
+            checkHolder();
         }
         timers.after(RETRY, this::step);
     }
@@ -101,7 +101,7 @@ final class SharedAddress implements AutoCloseable {
     }
 
     /** Packets may be sent elsewhere although we listen, so only an answer counts. */
-    private void look() {
+    private void checkHolder() {
         String answer;
         try {
             answer = probe();
@@ -114,19 +114,19 @@ final class SharedAddress implements AutoCloseable {
         }
         if (answer == null) {
             misses++;
-            if (!available || misses >= MOST_MISSES) {
-                judge(false, "nobody answers there");
+            if (!available || misses >= MAX_MISSES) {
+                setAvailable(false, "nobody answers there");
             }
             return;
         }
         misses = 0;
         if (answer.equals(identity)) {
-            judge(true, "held by this worker");
+            setAvailable(true, "held by this worker");
         } else if (answer.startsWith(IDENTITY)) {
-            judge(true, "held by another worker, which asks this one");
+            setAvailable(true, "held by another worker, which asks this one");
         } else {
             release();
-            judge(false, "another program answers there, such as Amazon's agent");
+            setAvailable(false, "another program answers there, such as Amazon's agent");
         }
     }
 
@@ -140,14 +140,14 @@ final class SharedAddress implements AutoCloseable {
         HttpURLConnection connection = null;
         boolean connected = false;
         try {
-            connection = (HttpURLConnection) who.toURL().openConnection(Proxy.NO_PROXY);
+            connection = (HttpURLConnection) identityUri.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
             connection.setReadTimeout(READ_TIMEOUT_MILLIS);
             connection.connect();
             connected = true;
             boolean refused = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
             try (InputStream answer = refused ? connection.getErrorStream() : connection.getInputStream()) {
-                return answer == null ? "" : new String(answer.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+                return answer == null ? "" : new String(answer.readNBytes(MAX_IDENTITY_BYTES), StandardCharsets.UTF_8);
             }
         } catch (IOException nobody) {
             if (connected && nobody instanceof SocketTimeoutException late) {
@@ -161,10 +161,10 @@ final class SharedAddress implements AutoCloseable {
         }
     }
 
-    private void judge(boolean now, String why) {
+    private void setAvailable(boolean now, String why) {
         available = now;
-        if (!why.equals(said)) {
-            said = why;
+        if (!why.equals(loggedReason)) {
+            loggedReason = why;
             (now ? log.atInfo() : log.atWarn())
                     .addKeyValue("address", address)
                     .addKeyValue("why", why)

@@ -18,10 +18,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Adds an earlier reading to the container engine's statistics, as CPU shares and rates need two. */
 final class Statistics {
     /** Closer readings give imprecise rates. */
-    private static final Duration LEAST_DISTANCE = Duration.ofMillis(900);
+    private static final Duration MIN_READING_INTERVAL = Duration.ofMillis(900);
 
     /** An earlier reading that is older than this is not used. */
-    private static final Duration MOST_DISTANCE = Duration.ofMinutes(1);
+    private static final Duration MAX_READING_INTERVAL = Duration.ofMinutes(1);
 
     /** Years in which nothing was read. */
     private static final String NEVER = "0001-";
@@ -82,12 +82,12 @@ final class Statistics {
     }
 
     private boolean isRecent(Reading reading) {
-        return clock.nanoTime() - reading.atNanos < LEAST_DISTANCE.toNanos();
+        return clock.nanoTime() - reading.atNanos < MIN_READING_INTERVAL.toNanos();
     }
 
     private void forgetOld() {
         long now = clock.nanoTime();
-        readings.values().removeIf(one -> now - one.atNanos > MOST_DISTANCE.toNanos());
+        readings.values().removeIf(one -> now - one.atNanos > MAX_READING_INTERVAL.toNanos());
     }
 
     private @Nullable Reading read(ContainerKey key) {

@@ -43,7 +43,7 @@ final class TaskProtection {
     /** Answers GET and PUT. Blocks. */
     Reply answer(Request request) {
         boolean update = request.method().equals("PUT");
-        ObjectNode change = update ? wish(request.body()) : null;
+        ObjectNode change = update ? parseUpdate(request.body()) : null;
         if (update && change == null) {
             return error(
                     400, null, "InvalidParameterException", "UpdateTaskProtection: failed to decode request", null);
@@ -51,7 +51,7 @@ final class TaskProtection {
         Caller caller = tasks.caller(request.segment(1));
         if (caller == null) {
             return error(404, null, "ResourceNotFoundException", "Failed to find a task for the request", null)
-                    .fromStranger();
+                    .withUnknownId();
         }
         String arn = caller.task().arn();
         if (change != null && change.path(ENABLED).isMissingNode()) {
@@ -71,17 +71,17 @@ final class TaskProtection {
                     "Invalid Request: no task IAM role credentials available for task",
                     null);
         }
-        return judged(
+        return toReply(
                 arn,
                 calls.call(
                         update ? "UpdateTaskProtection" : "GetTaskProtection",
-                        question(arn, change),
+                        ecsRequest(arn, change),
                         new KeySigner(() -> key, region),
                         LIMIT));
     }
 
     /** Parses the body of an update; null if it is invalid. Null members count as absent. */
-    private static @Nullable ObjectNode wish(String body) {
+    private static @Nullable ObjectNode parseUpdate(String body) {
         JsonNode node;
         try {
             node = AcsJson.mapper().readTree(body);
@@ -114,7 +114,7 @@ final class TaskProtection {
                 : new AccessKey(found.accessKeyId(), found.secretAccessKey(), found.sessionToken());
     }
 
-    private ObjectNode question(String arn, @Nullable ObjectNode change) {
+    private ObjectNode ecsRequest(String arn, @Nullable ObjectNode change) {
         ObjectNode input = AcsJson.mapper().createObjectNode().put("cluster", cluster);
         if (change != null) {
             input.put("protectionEnabled", change.path(ENABLED).asBoolean());
@@ -126,7 +126,7 @@ final class TaskProtection {
         return input;
     }
 
-    private static Reply judged(String arn, Answer answer) {
+    private static Reply toReply(String arn, Answer answer) {
         return switch (answer) {
             case Answer.Done(JsonNode body) -> done(arn, body);
             case Answer.Refused(int status, var code, var message, var requestId) ->

@@ -1,9 +1,9 @@
 package io.gantry.worker.firelens;
 
 import io.gantry.common.io.Utf8;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -30,7 +30,7 @@ final class FileJournal implements Journal {
     /** The file is written anew when it is so many times as long as what it says. */
     private static final int SLACK = 4;
 
-    private static final long SMALLEST_REWRITE = 1 << 20;
+    private static final long MIN_REWRITE_BYTES = 1 << 20;
     private static final JsonMapper JSON = AcsJson.mapper()
             .rebuild()
             .addMixIn(AcsTask.RoleCredentials.class, WithoutSecrets.class)
@@ -43,7 +43,7 @@ final class FileJournal implements Journal {
     private final DirectoryLock lock;
     private SortedTable<String, LocalTask> saved = SortedTable.empty();
     private Identity identity;
-    private long rewriteAt = SMALLEST_REWRITE;
+    private long rewriteAt = MIN_REWRITE_BYTES;
 
     /**
      * A line of the journal.
@@ -139,7 +139,7 @@ final class FileJournal implements Journal {
 
     @Override
     public void save(AgentState state) {
-        List<Entry> changes = news(state);
+        List<Entry> changes = changedEntries(state);
         if (changes.isEmpty()) {
             return;
         }
@@ -152,7 +152,7 @@ final class FileJournal implements Journal {
         rewriteIfLong();
     }
 
-    private List<Entry> news(AgentState state) {
+    private List<Entry> changedEntries(AgentState state) {
         List<Entry> changes = new ArrayList<>();
         state.tasks().forEachChange(saved, (arn, task) -> {
             if (!Objects.equals(task, saved.get(arn))) {
@@ -186,7 +186,7 @@ final class FileJournal implements Journal {
             tasks.replace(saved.values()
                     .map(task -> JSON.writeValueAsBytes(new Entry(task.arn(), task)))
                     .toList());
-            rewriteAt = Math.max(SMALLEST_REWRITE, SLACK * tasks.length());
+            rewriteAt = Math.max(MIN_REWRITE_BYTES, SLACK * tasks.length());
         } catch (IOException failure) {
             // Nothing is lost: the long file says the same.
             rewriteAt = 2 * tasks.length();

@@ -236,8 +236,8 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     @Override
-    public void callOff(AgentAction.CallOff order) {
-        engine.callOff(order);
+    public void cancel(AgentAction.Cancel order) {
+        engine.cancel(order);
     }
 
     @Override
@@ -256,8 +256,8 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     @Override
-    public void tidy(Supplier<? extends Collection<AcsTask>> known) {
-        engine.tidy(known);
+    public void cleanUp(Supplier<? extends Collection<AcsTask>> known) {
+        engine.cleanUp(known);
     }
 
     @Override
@@ -266,8 +266,8 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     @Override
-    public boolean handsOutGpus() {
-        return engine.handsOutGpus();
+    public boolean supportsGpus() {
+        return engine.supportsGpus();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.gantry.worker.logs;
 
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

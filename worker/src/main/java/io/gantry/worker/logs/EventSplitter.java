@@ -2,9 +2,9 @@ package io.gantry.worker.logs;
 
 import com.google.re2j.Pattern;
 import io.gantry.common.model.Re2Stack;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;

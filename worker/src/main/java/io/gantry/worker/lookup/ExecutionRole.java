@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the keys of a task's execution role. */
 final class ExecutionRole {
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final Function<String, @Nullable RoleCredentials> pushed;
     private final Duration limit;
@@ -49,7 +49,7 @@ final class ExecutionRole {
             if (key != null || System.nanoTime() - end >= 0) {
                 return key;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 }

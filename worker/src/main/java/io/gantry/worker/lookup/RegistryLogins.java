@@ -98,10 +98,10 @@ final class RegistryLogins {
             // The parser's own message would show parts of the secret.
             throw new IOException("the secret %s is no JSON object with username and password".formatted(id));
         }
-        return new RegistryLogin(member(login, "username", id), member(login, "password", id), null);
+        return new RegistryLogin(jsonField(login, "username", id), jsonField(login, "password", id), null);
     }
 
-    private static String member(JsonNode login, String name, String id) throws IOException {
+    private static String jsonField(JsonNode login, String name, String id) throws IOException {
         String value = login.path(name).asString("");
         if (value.isEmpty()) {
             throw new IOException("the secret %s is malformed, empty field %s".formatted(id, name));

@@ -90,10 +90,10 @@ final class SecretValues {
         if (!text.isString()) {
             throw new IOException("the secret is binary, and only text can be injected");
         }
-        return reference.jsonKey().isEmpty() ? text.asString() : member(text.asString(), reference.jsonKey());
+        return reference.jsonKey().isEmpty() ? text.asString() : jsonField(text.asString(), reference.jsonKey());
     }
 
-    private static String member(String json, String key) throws IOException {
+    private static String jsonField(String json, String key) throws IOException {
         JsonNode value;
         try {
             value = JSON.readTree(json).get(key);

@@ -38,7 +38,7 @@ public final class DataPlane {
     private final @Nullable PeerKey key;
     private final Map<String, Router> routers = new HashMap<>();
     private final Map<String, LocalVpc> applied = new HashMap<>();
-    private final Map<String, WiredNode> wired = new HashMap<>();
+    private final Map<String, WiredBalancerNode> wired = new HashMap<>();
 
     /** The connected interfaces of proxies, by the name of their namespace. */
     private final Map<String, Interface> proxies = new HashMap<>();
@@ -241,7 +241,7 @@ public final class DataPlane {
 
     private Map<String, String> lanDevices() {
         Map<String, String> devices = new HashMap<>();
-        for (WiredNode each : wired.values()) {
+        for (WiredBalancerNode each : wired.values()) {
             if (each.device() != null) {
                 devices.put(each.node().address(), each.device());
             }
@@ -326,14 +326,14 @@ public final class DataPlane {
     }
 
     /** Gives a balancer node its namespace, unless it has one. */
-    WiredNode wire(BalancerNode node, VpcNetwork vpc, Interface eni) throws IOException {
-        WiredNode known = wired.get(node.id());
+    WiredBalancerNode wire(BalancerNode node, VpcNetwork vpc, Interface eni) throws IOException {
+        WiredBalancerNode known = wired.get(node.id());
         if (known == null) {
             Path namespace = createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
-            known = new WiredNode(node, namespace.toString(), BalancerFronts.device(host, node.address()));
+            known = new WiredBalancerNode(node, namespace.toString(), BalancerFronts.device(host, node.address()));
             wired.put(node.id(), known);
         }
-        return new WiredNode(node, known.namespace(), known.device());
+        return new WiredBalancerNode(node, known.namespace(), known.device());
     }
 
     /** Gives the proxy of a task in network mode bridge its namespace, unless it has one. */

@@ -29,7 +29,7 @@ final class EmulatedAddresses {
     }
 
     /** A balancer node that calls its targets from the host. */
-    static WiredNode wire(BalancerNode node, VpcNetwork vpc) {
+    static WiredBalancerNode wire(BalancerNode node, VpcNetwork vpc) {
         var published = new HashMap<String, String>();
         vpc.interfaces().forEach(eni -> published.put(eni.privateIp(), of(eni)));
         BalancerConfig config = node.config();
@@ -38,7 +38,7 @@ final class EmulatedAddresses {
                 .toList();
         var translated = new BalancerConfig(
                 config.arn(), config.type(), config.vpcId(), config.attributes(), config.listeners(), groups);
-        return new WiredNode(
+        return new WiredBalancerNode(
                 new BalancerNode(node.id(), node.address(), node.ingress(), node.nodes(), translated), null, null);
     }
 

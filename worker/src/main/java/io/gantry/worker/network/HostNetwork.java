@@ -24,7 +24,7 @@ public final class HostNetwork {
     private HostNetwork() {}
 
     /** Why this process cannot enforce awsvpc; null if it can. */
-    public static @Nullable String obstacle() {
+    public static @Nullable String unsupportedReason() {
         List<String> missing = Stream.of("ip", "bridge", "nft", "conntrack", "nsenter", "unshare")
                 .filter(tool -> Shell.find(tool) == null)
                 .toList();

@@ -30,12 +30,13 @@ public final class ListenerWiring {
      *
      * @param errors gets, by id, why a balancer node is left out
      */
-    public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors) throws InterruptedException {
+    public List<WiredBalancerNode> wire(List<BalancerNode> nodes, Map<String, String> errors)
+            throws InterruptedException {
         if (plane == null && nodes.isEmpty()) {
             return List.of();
         }
         return networks.onLoop(() -> {
-            var wired = new ArrayList<WiredNode>();
+            var wired = new ArrayList<WiredBalancerNode>();
             for (BalancerNode node : nodes) {
                 Attachment found = networks.find(node.id());
                 if (found == null) {

@@ -43,15 +43,15 @@ final class RouterRules {
 
     private final StringBuilder script = new StringBuilder(DECLARATIONS);
     private final Map<String, Group> groups = new HashMap<>();
-    private final Map<String, List<String>> members = new HashMap<>();
-    private final Map<String, String> memberSets = new HashMap<>();
+    private final Map<String, List<String>> groupAddresses = new HashMap<>();
+    private final Map<String, String> addressSets = new HashMap<>();
     private final Map<String, String> groupChains = new HashMap<>();
 
     private RouterRules(LocalVpc view) {
         view.vpc().groups().forEach(group -> groups.put(group.id(), group));
         for (Interface eni : view.reachable()) {
             for (String group : eni.groups()) {
-                members.computeIfAbsent(group, _ -> new ArrayList<>()).add(IpRange.ipv4Address(eni.privateIp()));
+                groupAddresses.computeIfAbsent(group, _ -> new ArrayList<>()).add(IpRange.ipv4Address(eni.privateIp()));
             }
         }
     }
@@ -252,7 +252,7 @@ final class RouterRules {
     /** Tasks have no IPv6 addresses, so a rule for an IPv6 range matches nothing. */
     private void allow(String prefix, Rule rule) {
         if (rule.group() != null) {
-            add("rule", prefix + '@' + memberSet(rule.group()) + traffic(rule) + " accept");
+            add("rule", prefix + '@' + addressSet(rule.group()) + traffic(rule) + " accept");
         } else if (rule.cidr() != null && !rule.cidr().contains(":")) {
             add("rule", prefix + IpRange.ipv4(rule.cidr()) + traffic(rule) + " accept");
         }
@@ -274,16 +274,16 @@ final class RouterRules {
         };
     }
 
-    private String memberSet(String group) {
-        String known = memberSets.get(group);
+    private String addressSet(String group) {
+        String known = addressSets.get(group);
         if (known != null) {
             return known;
         }
-        String set = "members" + memberSets.size();
-        memberSets.put(group, set);
+        String set = "members" + addressSets.size();
+        addressSets.put(group, set);
         add("set", set + " { type ipv4_addr; }");
         script.append("flush set ip vpc ").append(set).append('\n');
-        List<String> addresses = members.get(group);
+        List<String> addresses = groupAddresses.get(group);
         if (addresses != null) {
             element(set, String.join(", ", addresses));
         }

@@ -95,7 +95,8 @@ public final class VpcNetworks implements AutoCloseable {
     }
 
     private static boolean isEnforced(Mode mode) {
-        String unsupportedReason = mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
+        String unsupportedReason =
+                mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.unsupportedReason();
         if (unsupportedReason != null && mode == Mode.ENFORCED) {
             throw new IllegalStateException("network mode awsvpc cannot be enforced: " + unsupportedReason);
         }
@@ -115,8 +116,9 @@ public final class VpcNetworks implements AutoCloseable {
         if (tunnel.isLoopback()) {
             return null;
         }
-        String unsupportedReason =
-                tunnel.wireGuardPort() > 65_535 ? "it needs the port after tunnel-port" : WireGuardIdentity.obstacle();
+        String unsupportedReason = tunnel.wireGuardPort() > 65_535
+                ? "it needs the port after tunnel-port"
+                : WireGuardIdentity.unsupportedReason();
         if (unsupportedReason != null) {
             log.atInfo().addKeyValue("why", unsupportedReason).log("this worker cannot encrypt traffic");
             return null;

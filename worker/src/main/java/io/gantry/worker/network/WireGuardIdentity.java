@@ -22,7 +22,7 @@ public final class WireGuardIdentity {
     }
 
     /** Why this machine cannot encrypt the traffic between workers; null if it can. */
-    public static @Nullable String obstacle() {
+    public static @Nullable String unsupportedReason() {
         if (Stream.of("wg", "bash").anyMatch(tool -> Shell.find(tool) == null)) {
             return "wg or bash is not installed (packages wireguard-tools, bash)";
         }

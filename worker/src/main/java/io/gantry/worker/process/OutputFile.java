@@ -1,7 +1,7 @@
 package io.gantry.worker.process;
 
-import io.gantry.worker.runtime.OtherEnd;
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.StreamPeer;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ final class OutputFile {
      *
      * @param tail how many of the latest lines; null for all
      */
-    void begin(@Nullable Integer tail, OtherEnd other) throws IOException {
+    void begin(@Nullable Integer tail, StreamPeer other) throws IOException {
         if (tail == null) {
             copy(older, 0, other);
             position = copy(file, 0, other);
@@ -47,7 +47,7 @@ final class OutputFile {
     }
 
     /** Copies what came since; false if nothing did. */
-    boolean copyNew(OtherEnd other) throws IOException {
+    boolean copyNew(StreamPeer other) throws IOException {
         long size = Files.exists(file) ? Files.size(file) : 0;
         if (size < position) {
             // What was there has become the older half.
@@ -59,7 +59,7 @@ final class OutputFile {
     }
 
     /** Returns where it ended. */
-    private long copy(Path from, long start, OtherEnd other) throws IOException {
+    private long copy(Path from, long start, StreamPeer other) throws IOException {
         if (!Files.exists(from)) {
             return 0;
         }

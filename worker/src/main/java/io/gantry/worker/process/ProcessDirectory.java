@@ -2,7 +2,7 @@ package io.gantry.worker.process;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.worker.core.FoundContainer.Exit;
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

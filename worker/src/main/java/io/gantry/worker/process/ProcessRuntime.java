@@ -90,7 +90,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        watch.after(WATCH_INTERVAL, this::look);
+        watch.after(WATCH_INTERVAL, this::poll);
     }
 
     @Override
@@ -240,7 +240,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         Thread.startVirtualThread(() -> {
             try {
                 supervisor.waitFor();
-                watch.run(() -> look(process));
+                watch.run(() -> poll(process));
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -285,8 +285,8 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
-    public void callOff(AgentAction.CallOff order) {
-        work.callOff(order.key(), order.stage());
+    public void cancel(AgentAction.Cancel order) {
+        work.cancel(order.key(), order.stage());
     }
 
     @Override
@@ -353,12 +353,12 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
     }
 
-    private void look() {
-        running.values().forEach(this::look);
-        watch.after(WATCH_INTERVAL, this::look);
+    private void poll() {
+        running.values().forEach(this::poll);
+        watch.after(WATCH_INTERVAL, this::poll);
     }
 
-    private void look(WatchedProcess process) {
+    private void poll(WatchedProcess process) {
         ContainerKey key = process.spec().key();
         if (!process.equals(running.get(key))) {
             return;
@@ -425,7 +425,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
-    public boolean handsOutGpus() {
+    public boolean supportsGpus() {
         return false;
     }
 

@@ -1,10 +1,10 @@
 package io.gantry.worker.process;
 
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.OtherEnd;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.ProcessGroup;
+import io.gantry.worker.runtime.StreamPeer;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -60,7 +60,7 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     @Override
-    public void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException {
+    public void logs(String runtimeId, LogsRequest request, StreamPeer other) throws IOException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = spec(place);
         if (request.timestamps() || request.sinceSeconds() != null) {
@@ -110,7 +110,7 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecRequest request, StreamPeer other) throws IOException, InterruptedException {
         var place = new ProcessDirectory(directory.resolve(runtimeId));
         ProcessSpec spec = spec(place);
         if (request.tty() && !terminals) {
@@ -145,7 +145,7 @@ final class ProcessStreams implements ContainerStreams {
     }
 
     /** In a session of its own, so that all of it can be ended. */
-    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecAsk request) throws IOException {
+    private static Process start(ProcessDirectory place, ProcessSpec spec, ExecRequest request) throws IOException {
         List<String> command = request.tty()
                 ? Terminal.command(request.command(), request.columns(), request.rows())
                 : request.command();
@@ -163,7 +163,7 @@ final class ProcessStreams implements ContainerStreams {
         return builder.start();
     }
 
-    private static void copy(InputStream from, Output output, OtherEnd other) {
+    private static void copy(InputStream from, Output output, StreamPeer other) {
         byte[] part = new byte[PART_BYTES];
         try {
             int length = from.read(part);
@@ -176,7 +176,7 @@ final class ProcessStreams implements ContainerStreams {
         }
     }
 
-    private static void type(OtherEnd other, OutputStream into) {
+    private static void type(StreamPeer other, OutputStream into) {
         byte[] part = new byte[PART_BYTES];
         InputStream input = other.input();
         try (into) {

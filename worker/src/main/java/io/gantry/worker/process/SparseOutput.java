@@ -1,7 +1,7 @@
 package io.gantry.worker.process;
 
 import io.gantry.common.disk.WholeFile;
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -40,7 +40,7 @@ public interface ContainerRuntime extends AutoCloseable {
     void start(AgentAction.Start order);
 
     /** Cancels an action that has not begun, and emits an event only if it did. */
-    void callOff(AgentAction.CallOff order);
+    void cancel(AgentAction.Cancel order);
 
     void stop(AgentAction.Stop order);
 
@@ -60,13 +60,13 @@ public interface ContainerRuntime extends AutoCloseable {
      * @param known called after the existing resources are listed: the tasks that are not over, or whose containers are
      *     still to be removed
      */
-    default void tidy(Supplier<? extends Collection<AcsTask>> known) {}
+    default void cleanUp(Supplier<? extends Collection<AcsTask>> known) {}
 
     /** What the running containers use. Blocks, for seconds at worst. */
     Map<ContainerKey, ContainerUsage> usage();
 
     /** Whether containers can be given graphics processors of the machine. */
-    boolean handsOutGpus();
+    boolean supportsGpus();
 
     /**
      * What a running container uses at this moment, in the form of the Docker engine's statistics, as JSON; null if it

@@ -21,15 +21,15 @@ public interface ContainerStreams {
      * @param tail how many of the latest lines; null for all
      * @param sinceSeconds of the epoch; null for all
      */
-    record LogsAsk(
+    record LogsRequest(
             boolean follow,
             @Nullable Integer tail,
             @Nullable Long sinceSeconds,
             boolean timestamps) {}
 
     /** A command, and the size of its terminal if it gets one; 0 for an unknown size. */
-    record ExecAsk(List<String> command, boolean tty, int columns, int rows) {
-        public ExecAsk {
+    record ExecRequest(List<String> command, boolean tty, int columns, int rows) {
+        public ExecRequest {
             command = List.copyOf(command);
         }
     }
@@ -40,10 +40,10 @@ public interface ContainerStreams {
      * @param runtimeId of the container, which may have ended
      * @throws IOException whose message says to an operator why that cannot be
      */
-    void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException;
+    void logs(String runtimeId, LogsRequest request, StreamPeer other) throws IOException, InterruptedException;
 
     /** Opens a container's output after the given positions; an absent one means the start. */
-    OutputReader output(String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) throws IOException;
+    OutputReader output(String runtimeId, Map<StreamPeer.Output, OutputReader.Position> from) throws IOException;
 
     /**
      * Executes a command beside the container's own; it is ended if the other end leaves.
@@ -51,12 +51,12 @@ public interface ContainerStreams {
      * @return the command's exit code
      * @throws IOException whose message says to an operator why that cannot be
      */
-    int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException;
+    int exec(String runtimeId, ExecRequest request, StreamPeer other) throws IOException, InterruptedException;
 
     /** Serves a stream of calls to a managed task. */
     interface Calls {
         /** Takes the runtime id of an engine's container, or null for a function. */
-        void serve(String taskArn, @Nullable String engineId, OtherEnd node) throws IOException;
+        void serve(String taskArn, @Nullable String engineId, StreamPeer node) throws IOException;
     }
 
     /** Null if this runtime serves none. */

@@ -1,6 +1,6 @@
 package io.gantry.worker.runtime;
 
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

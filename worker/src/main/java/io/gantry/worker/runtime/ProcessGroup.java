@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Signals a process group, as Java can signal single processes only. */
 public final class ProcessGroup {
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int TIMEOUT_SECONDS = 5;
 
     private ProcessGroup() {}
 
@@ -22,7 +22,7 @@ public final class ProcessGroup {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        if (!kill.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!kill.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("kill did not return");
         }
         return kill.exitValue() == 0;

@@ -16,13 +16,14 @@ public final class StageWork {
      * Container engines are no faster if they are asked for more at a time than their processors carry, and the first
      * containers take longer. Starts wait for starts only, so that what is made gets going.
      */
-    static final int MAKES = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
+    static final int MAX_CONCURRENT_CREATES =
+            Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
 
     /** A start also waits for the kernel: with half as many, processors were idle now and then. */
-    static final int STARTS = 2 * MAKES;
+    static final int MAX_CONCURRENT_STARTS = 2 * MAX_CONCURRENT_CREATES;
 
-    private final Semaphore makes = new Semaphore(MAKES, true);
-    private final Semaphore starts = new Semaphore(STARTS, true);
+    private final Semaphore creates = new Semaphore(MAX_CONCURRENT_CREATES, true);
+    private final Semaphore starts = new Semaphore(MAX_CONCURRENT_STARTS, true);
 
     /** Queued actions. The thread that removes one runs or cancels it. */
     private final Set<Order> waiting = ConcurrentHashMap.newKeySet();
@@ -54,7 +55,7 @@ public final class StageWork {
     /** Returns at once. */
     public void begin(ContainerKey key, Stage stage, Work work) {
         Semaphore turns = switch (stage) {
-            case CREATE -> makes;
+            case CREATE -> creates;
             case START -> starts;
             case PULL, STOP -> null;
         };
@@ -68,9 +69,9 @@ public final class StageWork {
     }
 
     /** A queued action never begins; one that has begun goes on. */
-    public void callOff(ContainerKey key, Stage stage) {
+    public void cancel(ContainerKey key, Stage stage) {
         if (waiting.remove(new Order(key, stage))) {
-            events.accept(new AgentEvent.CalledOff(key, stage));
+            events.accept(new AgentEvent.Cancelled(key, stage));
         }
     }
 

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The ACS connection, over which the control plane sends tasks and other desired state. */
-final class AcsChannel implements Link.Use {
+final class AcsChannel implements Link.Handler {
     private static final Logger log = LoggerFactory.getLogger(AcsChannel.class);
     static final String UPDATES_DISABLED = "Updates are disabled";
 

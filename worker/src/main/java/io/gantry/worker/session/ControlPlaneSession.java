@@ -32,7 +32,7 @@ public final class ControlPlaneSession {
     private final TcsChannel tcs;
     private final StateReporter reporter;
     private final Backoff registrationBackoff;
-    private String lastComplaint = "";
+    private String lastLoggedError = "";
     private boolean stopped;
     private SessionSettings wanted;
 
@@ -207,8 +207,8 @@ public final class ControlPlaneSession {
         if (stopped) {
             return;
         }
-        if (!why.equals(lastComplaint)) {
-            lastComplaint = why;
+        if (!why.equals(lastLoggedError)) {
+            lastLoggedError = why;
             log.atWarn().addKeyValue("error", why).log("cannot register, trying on");
         }
         parts.timers().after(registrationBackoff.next(), this::start);

@@ -99,7 +99,7 @@ public final class EcsCalls {
         CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
         transport.post(uri, headers, text, limit.plus(GRACE), answer::complete);
         try {
-            return judge(answer.get(limit.toMillis(), TimeUnit.MILLISECONDS));
+            return classify(answer.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {
             return new Answer.TimedOut();
         } catch (ExecutionException failure) {
@@ -110,7 +110,7 @@ public final class EcsCalls {
         }
     }
 
-    private static Answer judge(HttpAnswer received) {
+    private static Answer classify(HttpAnswer received) {
         if (received.status() == 0) {
             return new Answer.Unreachable(received.body());
         }

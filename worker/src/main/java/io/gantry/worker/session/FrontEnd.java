@@ -85,10 +85,10 @@ final class FrontEnd {
             return;
         }
         transport.post(
-                uri, headers, text, TIMEOUT, received -> timers.run(() -> answer.accept(judge(endpoint, received))));
+                uri, headers, text, TIMEOUT, received -> timers.run(() -> answer.accept(classify(endpoint, received))));
     }
 
-    private Answer judge(URI endpoint, Transport.HttpAnswer received) {
+    private Answer classify(URI endpoint, Transport.HttpAnswer received) {
         if (received.status() == 200) {
             try {
                 return new Answer.Success(AcsJson.mapper().readTree(received.body()));

@@ -17,7 +17,7 @@ final class LeaseHeartbeats {
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** The worker disconnects from a node that has answered no heartbeat for this long. */
-    static final Duration PATIENCE = Duration.ofSeconds(6);
+    static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(6);
 
     private final WorkerTasks tasks;
     private final Clock clock;
@@ -54,7 +54,7 @@ final class LeaseHeartbeats {
 
     private void beat() {
         // A worker that was stalled has not asked, and a new connection would add to its load.
-        if (stamps.size() > 1 && clock.nanoTime() - answeredNanos > PATIENCE.toNanos()) {
+        if (stamps.size() > 1 && clock.nanoTime() - answeredNanos > ANSWER_TIMEOUT.toNanos()) {
             leave.accept("the node renews no lease");
             return;
         }

@@ -24,7 +24,7 @@ final class Link {
     private static final Duration INACTIVE_PAUSE = Duration.ofMinutes(1);
 
     /** What a link is for. */
-    interface Use {
+    interface Handler {
 
         /** Under which member the control plane says where to connect. */
         String endpointMember();
@@ -49,7 +49,7 @@ final class Link {
     private final Backoff backoff;
     private final SessionSettings settings;
     private final WorkerTasks tasks;
-    private final Use use;
+    private final Handler handler;
     private Transport.@Nullable Socket socket;
     private Timers.@Nullable Timer silence;
     private @Nullable URI uri;
@@ -57,7 +57,7 @@ final class Link {
     private int attempt;
     private boolean stopped;
 
-    Link(String name, SessionParts parts, Backoff backoff, Use handler) {
+    Link(String name, SessionParts parts, Backoff backoff, Handler handler) {
         this.name = name;
         this.frontEnd = parts.frontEnd();
         this.transport = parts.transport();
@@ -67,7 +67,7 @@ final class Link {
         this.settings = parts.settings();
         this.tasks = parts.tasks();
         this.backoff = backoff;
-        this.use = handler;
+        this.handler = handler;
     }
 
     void connect() {
@@ -83,7 +83,7 @@ final class Link {
             }
             switch (answer) {
                 case FrontEnd.Answer.Success(JsonNode body) ->
-                    open(mine, endpoint, body.path(use.endpointMember()).asString(""));
+                    open(mine, endpoint, body.path(handler.endpointMember()).asString(""));
                 case FrontEnd.Answer.Refused(var code, var message) -> {
                     frontEnd.avoid(endpoint);
                     retry(code + ": " + message);
@@ -95,7 +95,7 @@ final class Link {
 
     private void open(int mine, URI endpoint, String base) {
         if (base.isEmpty()) {
-            retry("control plane names no " + use.endpointMember());
+            retry("control plane names no " + handler.endpointMember());
             return;
         }
         URI target = URI.create((base.endsWith("/") ? base : base + '/') + "ws?" + query());
@@ -108,7 +108,7 @@ final class Link {
 
     private String query() {
         StringBuilder query = new StringBuilder();
-        use.parameters()
+        handler.parameters()
                 .forEach((key, value) -> query.append(query.isEmpty() ? "" : "&")
                         .append(key)
                         .append('=')
@@ -155,7 +155,7 @@ final class Link {
     private void retry(String why) {
         attempt++;
         drop();
-        use.closed();
+        handler.closed();
         if (stopped) {
             return;
         }
@@ -213,7 +213,7 @@ final class Link {
         public void opened() {
             onLoop(() -> {
                 watchSilence(mine, endpoint, SILENCE_LIMIT);
-                use.opened();
+                handler.opened();
             });
         }
 
@@ -233,7 +233,7 @@ final class Link {
          */
         private boolean received(String frame) {
             try {
-                return use.received(frame);
+                return handler.received(frame);
             } catch (RuntimeException failure) {
                 log.atError().setCause(failure).addKeyValue("channel", name).log("frame failed");
                 retry("a message could not be taken");

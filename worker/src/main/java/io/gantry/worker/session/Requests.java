@@ -100,7 +100,7 @@ final class Requests {
         }
         if (!container.networkBindings().isEmpty()) {
             ArrayNode bindings = node.putArray("networkBindings");
-            told(container.networkBindings()).forEach(binding -> add(bindings, binding));
+            reportedBindings(container.networkBindings()).forEach(binding -> add(bindings, binding));
         }
     }
 
@@ -117,7 +117,7 @@ final class Requests {
     }
 
     /** The same port on IPv6 is left out, as Amazon's agent does unless it is told otherwise. */
-    private static List<PortBinding> told(List<PortBinding> all) {
+    private static List<PortBinding> reportedBindings(List<PortBinding> all) {
         List<PortBinding> withoutIpv6 =
                 all.stream().filter(binding -> !binding.bindIP().equals("::")).toList();
         return withoutIpv6.isEmpty() ? all : withoutIpv6;

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The TCS connection, over which the worker sends metrics and health. */
-final class TcsChannel implements Link.Use {
+final class TcsChannel implements Link.Handler {
     private static final Logger log = LoggerFactory.getLogger(TcsChannel.class);
     private static final long INTERVAL_MILLIS = TrafficCounts.INTERVAL_MILLIS;
 
@@ -44,7 +44,7 @@ final class TcsChannel implements Link.Use {
     private final Supplier<String> ids;
     private final Link link;
     private final RuntimeStatus status;
-    private final Set<String> unwell = new TreeSet<>();
+    private final Set<String> tasksWithHealthChange = new TreeSet<>();
     private int connection;
     private Consumer<TcsMessage.GantryProbePlanMessage> plans = _ -> {};
     private TcsMessage.@Nullable GantryDiskMessage disk;
@@ -171,15 +171,15 @@ final class TcsChannel implements Link.Use {
 
     /** What an unhealthy task costs its users should not wait for the next regular reading. */
     void healthChanged(String taskArn) {
-        if (unwell.isEmpty()) {
-            parts.timers().after(HEALTH_BATCH, this::publishUnwell);
+        if (tasksWithHealthChange.isEmpty()) {
+            parts.timers().after(HEALTH_BATCH, this::publishHealthChanges);
         }
-        unwell.add(taskArn);
+        tasksWithHealthChange.add(taskArn);
     }
 
-    private void publishUnwell() {
-        publishHealth(parts.tasks().health(new TreeSet<>(unwell)));
-        unwell.clear();
+    private void publishHealthChanges() {
+        publishHealth(parts.tasks().health(new TreeSet<>(tasksWithHealthChange)));
+        tasksWithHealthChange.clear();
     }
 
     private void publishHealth(List<TcsMessage.TaskHealth> health) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** {@link Transport} over the network. */
 public final class VertxTransport implements Transport, AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
-    private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
+    private static final int MAX_MESSAGE_BYTES = 16 << 20;
 
     private final HttpClientAgent http;
     private final WebSocketClient sockets;
@@ -34,8 +34,8 @@ public final class VertxTransport implements Transport, AutoCloseable {
                 new PoolOptions());
         sockets = vertx.createWebSocketClient(VertxTrust.configure(new WebSocketClientOptions(), authorities)
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
-                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+                .setMaxMessageSize(MAX_MESSAGE_BYTES)
+                .setMaxFrameSize(MAX_MESSAGE_BYTES));
     }
 
     @Override

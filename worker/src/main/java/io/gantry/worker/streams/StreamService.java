@@ -9,8 +9,8 @@ import io.gantry.worker.core.LocalContainer;
 import io.gantry.worker.core.LocalContainer.Phase;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
-import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
+import io.gantry.worker.runtime.ContainerStreams.ExecRequest;
+import io.gantry.worker.runtime.ContainerStreams.LogsRequest;
 import io.gantry.worker.session.RequestSigner;
 import io.gantry.worker.session.VertxTrust;
 import io.vertx.core.Vertx;
@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
 /** Serves the streams that nodes request, each on its own thread. */
 public final class StreamService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamService.class);
-    private static final int MOST = 100;
+    private static final int MAX_STREAMS = 100;
     private static final int MAX_MANAGED = 2_000;
     private static final int CONNECT_LIMIT_MILLIS = 5_000;
-    private static final int LARGEST_MESSAGE_BYTES = 1 << 20;
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
     private static final byte[] NOTHING = new byte[0];
 
     private final Vertx vertx;
@@ -70,10 +70,10 @@ public final class StreamService implements AutoCloseable {
         this.tasks = tasks;
         // Vert.x keeps a limit for each host, which is a node here.
         sockets = vertx.createWebSocketClient(VertxTrust.configure(new WebSocketClientOptions(), authorities)
-                .setMaxConnections(2 * MOST + MAX_MANAGED)
+                .setMaxConnections(2 * MAX_STREAMS + MAX_MANAGED)
                 .setConnectTimeout(CONNECT_LIMIT_MILLIS)
-                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+                .setMaxMessageSize(MAX_MESSAGE_BYTES)
+                .setMaxFrameSize(MAX_MESSAGE_BYTES));
     }
 
     /** Dials back and carries the stream; returns at once. */
@@ -93,7 +93,7 @@ public final class StreamService implements AutoCloseable {
             return;
         }
         try {
-            socket.say(closed ? new StreamControl.Failure("The worker stops.") : serve(order, socket));
+            socket.sendControl(closed ? new StreamControl.Failure("The worker stops.") : serve(order, socket));
             // The client closes once it has read everything, or the node when the client has left.
             socket.awaitClose();
         } catch (InterruptedException interrupted) {
@@ -145,8 +145,8 @@ public final class StreamService implements AutoCloseable {
     /** Serves the stream, and returns its final control message. */
     private StreamControl serve(GantryStreamMessage order, StreamSocket socket) throws InterruptedException {
         try {
-            if (open.size() - carryingCalls.get() > MOST && !ManagedTasks.owns(order.taskArn())) {
-                throw new IOException("This worker carries %d streams already.".formatted(MOST));
+            if (open.size() - carryingCalls.get() > MAX_STREAMS && !ManagedTasks.owns(order.taskArn())) {
+                throw new IOException("This worker carries %d streams already.".formatted(MAX_STREAMS));
             }
             if (order.kind().equals(GantryStreamMessage.EXEC)) {
                 return new StreamControl.Exit(exec(order, socket));
@@ -164,7 +164,7 @@ public final class StreamService implements AutoCloseable {
             if (!order.kind().equals(GantryStreamMessage.LOGS)) {
                 throw new IOException("This worker does not know streams of the kind %s.".formatted(order.kind()));
             }
-            var ask = new LogsAsk(order.follow(), order.tail(), order.sinceSeconds(), order.timestamps());
+            var ask = new LogsRequest(order.follow(), order.tail(), order.sinceSeconds(), order.timestamps());
             containers.logs(runtimeId(order), ask, socket);
             return new StreamControl.Exit(0);
         } catch (IOException refused) {
@@ -186,7 +186,7 @@ public final class StreamService implements AutoCloseable {
                 .addKeyValue("container", order.containerName())
                 .addKeyValue("program", order.command().getFirst())
                 .log("executing a command");
-        var ask = new ExecAsk(order.command(), order.tty(), order.columns(), order.rows());
+        var ask = new ExecRequest(order.command(), order.tty(), order.columns(), order.rows());
         return containers.exec(runtimeId(order), ask, socket);
     }
 
@@ -223,7 +223,7 @@ public final class StreamService implements AutoCloseable {
     public void close() {
         closed = true;
         open.values().forEach(socket -> {
-            socket.say(new StreamControl.Failure("The worker stops."));
+            socket.sendControl(new StreamControl.Failure("The worker stops."));
             socket.close();
         });
         sockets.close();

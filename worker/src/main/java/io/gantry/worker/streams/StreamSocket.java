@@ -3,7 +3,7 @@ package io.gantry.worker.streams;
 import io.gantry.common.stream.Channel;
 import io.gantry.common.stream.ReceivedInput;
 import io.gantry.common.stream.StreamControl;
-import io.gantry.worker.runtime.OtherEnd;
+import io.gantry.worker.runtime.StreamPeer;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -20,21 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements a stream's peer over a WebSocket to a node. Writers block while too many messages are in flight. */
-final class StreamSocket implements OtherEnd {
+final class StreamSocket implements StreamPeer {
     private static final Logger log = LoggerFactory.getLogger(StreamSocket.class);
-    private static final int PLACES = 16;
+    private static final int MAX_IN_FLIGHT_MESSAGES = 16;
     private static final Duration BEAT = Duration.ofSeconds(20);
     private static final Buffer NOTHING = Buffer.buffer();
 
     private final Vertx vertx;
     private final WebSocket socket;
     private final Context context;
-    private final Semaphore places = new Semaphore(PLACES);
+    private final Semaphore sendPermits = new Semaphore(MAX_IN_FLIGHT_MESSAGES);
     private final ReceivedInput input;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final Sizes sizes = new Sizes();
     private final long beat;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long lastReceivedNanos = System.nanoTime();
 
     /** Called on the socket's own event loop, before anything can have arrived. */
     StreamSocket(Vertx vertx, WebSocket socket) {
@@ -45,15 +45,15 @@ final class StreamSocket implements OtherEnd {
             if (paused) {
                 socket.pause();
             } else {
-                heardNanos = System.nanoTime();
+                lastReceivedNanos = System.nanoTime();
                 socket.resume();
             }
         }));
-        socket.binaryMessageHandler(this::typed);
-        socket.textMessageHandler(this::told);
-        socket.pongHandler(_ -> heardNanos = System.nanoTime());
+        socket.binaryMessageHandler(this::onInput);
+        socket.textMessageHandler(this::onControl);
+        socket.pongHandler(_ -> lastReceivedNanos = System.nanoTime());
         socket.exceptionHandler(failure -> log.atDebug().setCause(failure).log("a stream's socket failed"));
-        socket.closeHandler(_ -> gone());
+        socket.closeHandler(_ -> onClosed());
         beat = vertx.setPeriodic(BEAT.toMillis(), _ -> beat());
     }
 
@@ -66,34 +66,34 @@ final class StreamSocket implements OtherEnd {
     }
 
     private void beat() {
-        boolean silent = System.nanoTime() - heardNanos > 3 * BEAT.toNanos();
+        boolean silent = System.nanoTime() - lastReceivedNanos > 3 * BEAT.toNanos();
         if (silent && !input.paused()) {
             log.atInfo().log("a stream's node does not answer any more");
             close();
-            gone();
+            onClosed();
         } else {
             run(() -> socket.writePing(NOTHING));
         }
     }
 
-    private void gone() {
+    private void onClosed() {
         vertx.cancelTimer(beat);
         if (left.complete(null)) {
             input.end();
-            places.release(PLACES);
+            sendPermits.release(MAX_IN_FLIGHT_MESSAGES);
         }
     }
 
-    private void typed(Buffer message) {
-        heardNanos = System.nanoTime();
+    private void onInput(Buffer message) {
+        lastReceivedNanos = System.nanoTime();
         byte[] bytes = message.getBytes();
         if (bytes.length > 0 && Channel.of(bytes[0]) == Channel.STDIN) {
             input.add(Arrays.copyOfRange(bytes, 1, bytes.length));
         }
     }
 
-    private void told(String message) {
-        heardNanos = System.nanoTime();
+    private void onControl(String message) {
+        lastReceivedNanos = System.nanoTime();
         switch (StreamControl.decode(message)) {
             case StreamControl.Resize(int columns, int rows) -> sizes.set(columns, rows);
             case StreamControl.StdinClosed() -> input.end();
@@ -111,32 +111,32 @@ final class StreamSocket implements OtherEnd {
         for (int from = 0; from < length; from += Channel.LARGEST_PART_BYTES) {
             int part = Math.min(length - from, Channel.LARGEST_PART_BYTES);
             Buffer message = Buffer.buffer(channel.message(bytes, from, part));
-            takePlace();
+            acquireSendPermit();
             context.runOnContext(_ -> {
                 if (socket.isClosed()) {
-                    places.release();
+                    sendPermits.release();
                 } else {
-                    var _ = socket.writeBinaryMessage(message).onComplete(_ -> places.release());
+                    var _ = socket.writeBinaryMessage(message).onComplete(_ -> sendPermits.release());
                 }
             });
         }
     }
 
-    private void takePlace() throws IOException {
+    private void acquireSendPermit() throws IOException {
         try {
-            places.acquire();
+            sendPermits.acquire();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
         }
         if (hasLeft()) {
-            places.release();
+            sendPermits.release();
             throw new IOException("the other end has left");
         }
     }
 
     /** Sends a control message after all earlier output; lost if the other end has left. */
-    void say(StreamControl control) {
+    void sendControl(StreamControl control) {
         run(() -> socket.writeTextMessage(control.encode()));
     }
 
@@ -159,7 +159,7 @@ final class StreamSocket implements OtherEnd {
     }
 
     @Override
-    public void onResize(Resized resized) {
+    public void onResize(ResizeListener resized) {
         sizes.listen(resized);
     }
 
@@ -175,11 +175,11 @@ final class StreamSocket implements OtherEnd {
 
     /** Delivers the latest size, one at a time and away from the event loop, which must not wait. */
     private static final class Sizes {
-        private @Nullable Resized listener;
+        private @Nullable ResizeListener listener;
         private int columns;
         private int rows;
         private boolean changed;
-        private boolean telling;
+        private boolean notifying;
 
         private synchronized void set(int newColumns, int newRows) {
             columns = newColumns;
@@ -188,34 +188,34 @@ final class StreamSocket implements OtherEnd {
             begin();
         }
 
-        private synchronized void listen(Resized resized) {
+        private synchronized void listen(ResizeListener resized) {
             listener = resized;
             begin();
         }
 
         private synchronized void begin() {
-            if (changed && listener != null && !telling) {
-                telling = true;
-                Thread.startVirtualThread(this::tell);
+            if (changed && listener != null && !notifying) {
+                notifying = true;
+                Thread.startVirtualThread(this::notifyListener);
             }
         }
 
-        private void tell() {
+        private void notifyListener() {
             while (true) {
-                Resized to;
+                ResizeListener to;
                 int width;
                 int height;
                 synchronized (this) {
                     to = listener;
                     if (!changed || to == null) {
-                        telling = false;
+                        notifying = false;
                         return;
                     }
                     changed = false;
                     width = columns;
                     height = rows;
                 }
-                to.to(width, height);
+                to.accept(width, height);
             }
         }
     }

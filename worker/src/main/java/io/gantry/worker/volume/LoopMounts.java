@@ -41,7 +41,7 @@ final class LoopMounts {
     private LoopMounts() {}
 
     /** Why this worker cannot have volumes, or null. */
-    static @Nullable String obstacle() {
+    static @Nullable String unsupportedReason() {
         if (!Files.isWritable(Path.of("/dev/loop-control")) || !isRoot()) {
             return "volumes need a worker that runs as root and has loop devices";
         }

@@ -91,7 +91,7 @@ final class VolumeReconciler {
             }
             store.grow(desired);
         } else if (step == Step.CREATE && desired != null) {
-            String unsupportedReason = LoopMounts.obstacle();
+            String unsupportedReason = LoopMounts.unsupportedReason();
             if (unsupportedReason != null) {
                 throw new VolumeException(unsupportedReason);
             }

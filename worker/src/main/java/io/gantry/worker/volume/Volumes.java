@@ -102,7 +102,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
     /** The attributes that say what this machine can do. */
     public static List<String> capabilities(boolean hasContainerEngine) {
         List<String> names = new ArrayList<>();
-        if (hasContainerEngine && LoopMounts.obstacle() == null) {
+        if (hasContainerEngine && LoopMounts.unsupportedReason() == null) {
             names.add(GantryVolumeMessage.CAPABILITY);
             if (Cryptsetup.isAvailable()) {
                 names.add(HostGuarantee.VOLUME_ENCRYPTION.capability());

@@ -35,7 +35,7 @@ final class AgentPropertyTest {
 
     private static final class Run {
         private final Random random;
-        private final Agent agent = new Agent(AgentSettings.usual());
+        private final Agent agent = new Agent(AgentSettings.defaults());
         private final List<AgentEvent> pending = new ArrayList<>();
         private final Set<ContainerKey> alive = new HashSet<>();
         private final Map<String, TaskStatus> told = new HashMap<>();
@@ -142,12 +142,12 @@ final class AgentPropertyTest {
             assertThat(again.state().tasks().values().toList())
                     .isEqualTo(step.state().tasks().values().toList());
             state = step.state();
-            remembered = event.isToldAgain() ? remembered : state;
+            remembered = event.isRecoverableFromRuntime() ? remembered : state;
             assertThat(indexes(state)).isEqualTo(indexes(AgentState.of(state.tasks())));
-            step.actions().forEach(this::carryOut);
+            step.actions().forEach(this::execute);
         }
 
-        private void carryOut(AgentAction action) {
+        private void execute(AgentAction action) {
             switch (action) {
                 case AgentAction.Pull pull ->
                     pending.add(
@@ -159,10 +159,10 @@ final class AgentPropertyTest {
                     assertThat(alive.add(start.key())).as("started once").isTrue();
                     pending.add(new AgentEvent.Started(start.key(), facts(start.key())));
                 }
-                case AgentAction.CallOff order -> callOff(order);
+                case AgentAction.Cancel order -> cancel(order);
                 case AgentAction.Stop stop -> exit(stop.key(), 143);
                 case AgentAction.RemoveStray stray -> alive.remove(stray.key());
-                case AgentAction.RemoveTask _, AgentAction.TellHealth _ -> {}
+                case AgentAction.RemoveTask _, AgentAction.PublishHealth _ -> {}
                 case AgentAction.Report report -> tell(report.report());
                 case AgentAction.Release release ->
                     assertThat(alive)
@@ -173,7 +173,7 @@ final class AgentPropertyTest {
         }
 
         /** Some have not begun, whatever else happens; the others go on. */
-        private void callOff(AgentAction.CallOff order) {
+        private void cancel(AgentAction.Cancel order) {
             ContainerKey key = order.key();
             AgentEvent outcome = order.stage() == Stage.CREATE
                     ? new AgentEvent.Created(key, id(key))
@@ -185,7 +185,7 @@ final class AgentPropertyTest {
                             .orElse(null);
             if (random.nextBoolean() && outcome != null && pending.remove(outcome)) {
                 alive.remove(key);
-                pending.add(new AgentEvent.CalledOff(key, order.stage()));
+                pending.add(new AgentEvent.Cancelled(key, order.stage()));
             }
         }
 

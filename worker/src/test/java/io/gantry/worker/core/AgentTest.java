@@ -212,7 +212,7 @@ final class AgentTest {
         assertThat(scenario.done("call off START")).containsExactly("web");
         assertThat(scenario.done("call off CREATE")).containsExactly("side");
 
-        scenario.calledOff("t1", "web", Stage.START).calledOff("t1", "side", Stage.CREATE);
+        scenario.cancelled("t1", "web", Stage.START).cancelled("t1", "side", Stage.CREATE);
         TaskReport report = scenario.onlyReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);
         assertThat(report.reason()).isNull();
@@ -241,7 +241,7 @@ final class AgentTest {
                         .restartPolicy(new RestartPolicy(true, List.of(), 60))
                         .build()));
         scenario.acknowledge("t1").advance(Duration.ofSeconds(61)).exited("t1", "web", 7);
-        scenario.assign(AcsTask.stop(Scenario.arn("t1"))).calledOff("t1", "web", Stage.START);
+        scenario.assign(AcsTask.stop(Scenario.arn("t1"))).cancelled("t1", "web", Stage.START);
 
         TaskReport report = scenario.lastReport();
         assertThat(report.status()).isEqualTo(TaskStatus.STOPPED);

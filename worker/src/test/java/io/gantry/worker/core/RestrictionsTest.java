@@ -66,7 +66,7 @@ final class RestrictionsTest {
     }
 
     private static Scenario assigned(AcsTask.Builder task, Set<HostAccess> forbidden) {
-        return new Scenario(AgentSettings.usual().forbidding(forbidden)).assign(task.build());
+        return new Scenario(AgentSettings.defaults().forbidding(forbidden)).assign(task.build());
     }
 
     @ParameterizedTest

@@ -22,7 +22,7 @@ final class Scenario {
     private long now = 1_000_000;
 
     Scenario() {
-        this(AgentSettings.usual());
+        this(AgentSettings.defaults());
     }
 
     Scenario(AgentSettings settings) {
@@ -79,8 +79,8 @@ final class Scenario {
         return take(new AgentEvent.Started(key(task, name), facts(task, name, hostPort)));
     }
 
-    Scenario calledOff(String task, String name, AgentEvent.Stage stage) {
-        return take(new AgentEvent.CalledOff(key(task, name), stage));
+    Scenario cancelled(String task, String name, AgentEvent.Stage stage) {
+        return take(new AgentEvent.Cancelled(key(task, name), stage));
     }
 
     Scenario exited(String task, String name, int code) {
@@ -185,13 +185,13 @@ final class Scenario {
                     case AgentAction.Pull pull -> named(kind, "pull", pull.key());
                     case AgentAction.Create create -> named(kind, "create", create.key());
                     case AgentAction.Start start -> named(kind, "start", start.key());
-                    case AgentAction.CallOff off -> named(kind, "call off " + off.stage(), off.key());
+                    case AgentAction.Cancel off -> named(kind, "call off " + off.stage(), off.key());
                     case AgentAction.Stop stop -> named(kind, "stop", stop.key());
                     case AgentAction.RemoveTask remove ->
                         kind.equals("remove") ? remove.runtimeIds().stream() : Stream.<String>of();
                     case AgentAction.RemoveStray stray ->
                         kind.equals("stray") ? Stream.of(stray.runtimeId()) : Stream.<String>of();
-                    case AgentAction.TellHealth _ -> Stream.<String>of();
+                    case AgentAction.PublishHealth _ -> Stream.<String>of();
                     case AgentAction.Report _ -> Stream.<String>of();
                     case AgentAction.Release release ->
                         kind.equals("release") ? Stream.of(release.task().arn()) : Stream.<String>of();

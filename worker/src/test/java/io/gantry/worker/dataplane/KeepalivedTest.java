@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerNode;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ final class KeepalivedTest {
                 Path directory = Files.createDirectories(Path.of(name));
                 var keepalived = new Keepalived(directory);
                 Await.seconds(90).until("a master or an error", () -> {
-                    keepalived.reconcile(List.of(new WiredNode(node, null, "eth0")), true);
+                    keepalived.reconcile(List.of(new WiredBalancerNode(node, null, "eth0")), true);
                     return keepalived.error() != null
                             || (Files.readString(directory.resolve("keepalived.log"))
                                             .contains("Entering MASTER")

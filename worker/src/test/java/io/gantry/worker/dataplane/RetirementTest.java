@@ -8,7 +8,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
-import io.gantry.worker.network.WiredNode;
+import io.gantry.worker.network.WiredBalancerNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ final class RetirementTest {
         var config =
                 new BalancerConfig("lb", BalancerConfig.Type.APPLICATION, "vpc", Map.of(), List.of(), List.of(group));
         var node = new BalancerNode("a", "127.77.0.1", List.of(), List.of("a"), config);
-        return new Desired(1, List.of(new WiredNode(node, "/run/netns/a", null)), null, null, false);
+        return new Desired(1, List.of(new WiredBalancerNode(node, "/run/netns/a", null)), null, null, false);
     }
 
     private static Desired withClients(String... tasks) {

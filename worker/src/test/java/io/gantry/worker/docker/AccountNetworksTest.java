@@ -1,6 +1,6 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -37,7 +37,7 @@ final class AccountNetworksTest {
             .build();
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @TempDir
     Path directory;
@@ -55,7 +55,8 @@ final class AccountNetworksTest {
     }
 
     private RuntimeFacts ready(RuntimeFacts started) {
-        Engine.until("it serves", () -> engine.log(started.runtimeId()).contains("ready"));
+        ContainerEngineFixture.until(
+                "it serves", () -> engine.log(started.runtimeId()).contains("ready"));
         return started;
     }
 
@@ -152,15 +153,16 @@ final class AccountNetworksTest {
                 .orElseThrow()
                 .split(" ", 2)[0];
         nft("flush table ip " + table);
-        Engine.until("the rules are back", () -> nft("list table ip " + table).contains(device));
+        ContainerEngineFixture.until(
+                "the rules are back", () -> nft("list table ip " + table).contains(device));
         assertThat(reaches(red, red)).isTrue();
         assertThat(reaches(own, red)).isFalse();
 
         engine.client().removeContainerCmd(red.runtimeId()).withForce(true).exec();
-        engine.runtime().tidy(() -> List.of(engine.task(WEB).build()));
+        engine.runtime().cleanUp(() -> List.of(engine.task(WEB).build()));
         assertThat(engine.client().listNetworksCmd().exec())
                 .anyMatch(each -> each.getName().equals(network));
-        engine.runtime().tidy(List::of);
+        engine.runtime().cleanUp(List::of);
         assertThat(engine.client().listNetworksCmd().exec())
                 .noneMatch(each -> each.getName().equals(network));
         assertThat(nft("list tables")).doesNotContain(table);

@@ -1,6 +1,6 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class AwsvpcTest {
     private static final AcsContainer WEB = shell(
                     "web", "echo hello > /data/index.html; httpd -p 8081 -h /data; exec httpd -f -p 8080 -h /data")
-            .dockerConfig(Engine.hostConfig("{\"NetworkMode\":\"awsvpc\"}"))
+            .dockerConfig(ContainerEngineFixture.hostConfig("{\"NetworkMode\":\"awsvpc\"}"))
             .portMappings(List.of(new AcsContainer.PortMapping(8080, 8080, null, "tcp")))
             .build();
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @TempDir
     Path directory;
@@ -34,7 +34,8 @@ final class AwsvpcTest {
         AcsTask task = engine.task(WEB, sidecar).networkMode("awsvpc").build();
         vpc.describe(task.arn());
         assertThat(engine.start(task, WEB).bindings()).isEmpty();
-        Engine.until("the public address answers", () -> vpc.get(8080).endsWith("hello\n"));
+        ContainerEngineFixture.until(
+                "the public address answers", () -> vpc.get(8080).endsWith("hello\n"));
         return task;
     }
 

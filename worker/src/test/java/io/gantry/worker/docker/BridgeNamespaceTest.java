@@ -12,14 +12,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("docker")
 final class BridgeNamespaceTest {
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @Test
     void itIsThatOfARunningContainerOfThisWorker() throws IOException, InterruptedException {
-        try (var checks = new EngineChecks()) {
+        try (var checks = new ContainerEngineChecks()) {
             assertThat(checks.bridgeNamespace(engine.agentId())).isNull();
-            String address =
-                    engine.start(Engine.shell("idle", "sleep 100").build()).ipv4();
+            String address = engine.start(
+                            ContainerEngineFixture.shell("idle", "sleep 100").build())
+                    .ipv4();
             assertThat(new Shell(checks.bridgeNamespace(engine.agentId())).run("", "ip", "address"))
                     .contains("inet " + address + '/');
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("docker")
 final class DockerAwsLogsTest extends AwsLogsRuntimeTest {
     @RegisterExtension
-    private final Engine docker = new Engine();
+    private final ContainerEngineFixture docker = new ContainerEngineFixture();
 
     @Override
     protected ContainerRuntime engine(Path directory, Consumer<AgentEvent> events) {
@@ -30,7 +30,7 @@ final class DockerAwsLogsTest extends AwsLogsRuntimeTest {
 
     @Override
     protected String image() {
-        return Engine.IMAGE;
+        return ContainerEngineFixture.IMAGE;
     }
 
     @Override

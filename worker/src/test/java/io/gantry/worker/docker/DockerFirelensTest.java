@@ -26,7 +26,7 @@ final class DockerFirelensTest {
             .toList();
 
     @RegisterExtension
-    private final Engine docker = new Engine();
+    private final ContainerEngineFixture docker = new ContainerEngineFixture();
 
     @Test
     void deliversThroughAWorkerRestartAndRemovesItsFiles(@TempDir Path directory)
@@ -41,11 +41,12 @@ final class DockerFirelensTest {
         String routerId = routerFacts.runtimeId();
         String appId = docker.start(task, app).runtimeId();
         Path files = directory.resolve("task-" + taskId);
-        Engine.until("the first line is delivered", () -> Files.exists(files.resolve(appId + ".checkpoint")));
+        ContainerEngineFixture.until(
+                "the first line is delivered", () -> Files.exists(files.resolve(appId + ".checkpoint")));
 
         docker.runtime().close();
         docker.client().killContainerCmd(appId).withSignal("USR1").exec();
-        Engine.until("the app has exited", () -> !docker.runs(appId));
+        ContainerEngineFixture.until("the app has exited", () -> !docker.runs(appId));
         docker.restart();
         docker.runtime().stop(new AgentAction.Stop(docker.key(router), routerId, 10_000));
         docker.exited(router);
@@ -59,7 +60,7 @@ final class DockerFirelensTest {
                 .hasSize(5_000)
                 .endsWith(prefix + " stderr 5000");
         docker.runtime().remove(new AgentAction.RemoveTask(task, List.of(appId, routerId)));
-        Engine.until("the task's files are removed", () -> !Files.exists(files));
+        ContainerEngineFixture.until("the task's files are removed", () -> !Files.exists(files));
     }
 
     @Test
@@ -72,7 +73,7 @@ final class DockerFirelensTest {
         String routerId = docker.start(task, router).runtimeId();
         String appId = docker.create(task, app);
         docker.client().startContainerCmd(appId).exec();
-        Engine.until("the app has exited", () -> !docker.runs(appId));
+        ContainerEngineFixture.until("the app has exited", () -> !docker.runs(appId));
 
         docker.runtime().stop(new AgentAction.Stop(docker.key(router), routerId, 10_000));
         docker.exited(router);
@@ -80,20 +81,20 @@ final class DockerFirelensTest {
     }
 
     private static AcsContainer router() throws IOException {
-        return AcsContainer.of("router", Engine.IMAGE)
+        return AcsContainer.of("router", ContainerEngineFixture.IMAGE)
                 .command(
                         List.of("/usr/bin/perl", "-e", Files.readString(Path.of("../e2e/src/test/firelens/router.pl"))))
                 .mountPoints(PERL_DIRECTORIES.stream()
                         .map(name -> new AcsContainer.MountPoint(name, '/' + name, true))
                         .toList())
-                .dockerConfig(Engine.config("{\"User\":\"1234\"}"))
+                .dockerConfig(ContainerEngineFixture.config("{\"User\":\"1234\"}"))
                 .firelensConfiguration(new AcsContainer.FirelensConfiguration("fluentbit", Map.of()))
                 .build();
     }
 
     private static AcsContainer app(String script) {
-        return Engine.shell("app", script)
-                .dockerConfig(Engine.hostConfig(
+        return ContainerEngineFixture.shell("app", script)
+                .dockerConfig(ContainerEngineFixture.hostConfig(
                         "{\"LogConfig\":{\"Type\":\"awsfirelens\",\"Config\":{\"Name\":\"stdout\"}}}"))
                 .build();
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.worker.docker.output.TornLocalLogs;
-import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
-import io.gantry.worker.runtime.FakeEnd;
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.ContainerStreams.LogsRequest;
+import io.gantry.worker.runtime.FakeStreamPeer;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,17 +27,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("docker")
 final class DockerOutputReaderTest {
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @ParameterizedTest
     @ValueSource(strings = {"json-file", "local"})
     @Timeout(60)
     @Tag("not-podman")
     void aRotationOfTheLogFileLosesAndDoublesNothing(String driver) throws InterruptedException {
-        String id = engine.start(Engine.shell(
+        String id = engine.start(ContainerEngineFixture.shell(
                                 "web",
                                 "for i in $(seq 0 9); do seq $((i * 2000 + 1)) $((i * 2000 + 2000)); sleep 0.2; done")
-                        .dockerConfig(Engine.hostConfig("""
+                        .dockerConfig(ContainerEngineFixture.hostConfig(
+                                """
                 {"LogConfig":{"Type":"%s","Config":{"max-size":"%s","max-file":"2","compress":"false"}}}""".formatted(driver, driver.equals("local") ? "400k" : "1m")))
                         .build())
                 .runtimeId();
@@ -68,7 +69,8 @@ final class DockerOutputReaderTest {
     @Tag("not-podman")
     void theLinesBeforeAndAfterATornRecordAreRead() throws Exception {
         // The engine records this exit code for the containers that a power cut has ended.
-        AcsContainer container = Engine.shell("web", "seq 3; exit 255").build();
+        AcsContainer container =
+                ContainerEngineFixture.shell("web", "seq 3; exit 255").build();
         String id = engine.start(container).runtimeId();
         engine.exited(container);
         Path file = Path.of(engine.inspect(id).getLogPath());
@@ -90,8 +92,8 @@ final class DockerOutputReaderTest {
     }
 
     private String runWithAwsLogs(String script) throws Exception {
-        AcsContainer container = Engine.shell("web", script)
-                .dockerConfig(Engine.hostConfig("{\"LogConfig\":{\"Type\":\"awslogs\"}}"))
+        AcsContainer container = ContainerEngineFixture.shell("web", script)
+                .dockerConfig(ContainerEngineFixture.hostConfig("{\"LogConfig\":{\"Type\":\"awslogs\"}}"))
                 .build();
         String id = engine.start(container).runtimeId();
         engine.exited(container);
@@ -115,8 +117,8 @@ final class DockerOutputReaderTest {
 
             assertThat(read(id)).as("cut after %d bytes", kept).isEqualTo("1\n3\n");
             assertThat(TornLocalLogs.repair(file, false)).isZero();
-            var last = new FakeEnd();
-            engine.runtime().streams().logs(id, new LogsAsk(false, 1, null, false), last);
+            var last = new FakeStreamPeer();
+            engine.runtime().streams().logs(id, new LogsRequest(false, 1, null, false), last);
             assertThat(last.stdout()).isEqualTo("3\n");
         }
     }
@@ -131,11 +133,11 @@ final class DockerOutputReaderTest {
         assertThat(read(id).getBytes(StandardCharsets.ISO_8859_1))
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(expected);
-        var plain = new FakeEnd();
-        engine.runtime().streams().logs(id, new LogsAsk(true, null, null, false), plain);
+        var plain = new FakeStreamPeer();
+        engine.runtime().streams().logs(id, new LogsRequest(true, null, null, false), plain);
         assertThat(plain.stdout()).isEqualTo(expected);
-        var stamped = new FakeEnd();
-        engine.runtime().streams().logs(id, new LogsAsk(false, 100, 1L, true), stamped);
+        var stamped = new FakeStreamPeer();
+        engine.runtime().streams().logs(id, new LogsRequest(false, 100, 1L, true), stamped);
         assertThat(stamped.stdout().replaceAll("(?m)^\\S{29}Z ", "@")).isEqualTo(expected.replaceAll("(?m)^", "@"));
     }
 }

@@ -108,7 +108,7 @@ final class EndpointsInContainersTest {
                     agentId,
                     "demo",
                     PullBehavior.DEFAULT,
-                    ImageSettings.usual(),
+                    ImageSettings.defaults(),
                     TaskNetworks.DISABLED,
                     TaskVolumes.NONE,
                     null,
@@ -229,9 +229,9 @@ final class EndpointsInContainersTest {
                 container,
                 LocalContainer.Phase.RUNNING,
                 new LocalContainer.Run(seen.runtimeId(), seen, true, null, null, 0),
-                new LocalContainer.Checkup(AgentEvent.Health.UNKNOWN, null, null, null),
+                new LocalContainer.HealthCheckResult(AgentEvent.Health.UNKNOWN, null, null, null),
                 null,
-                new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
+                new LocalContainer.Acknowledged(TaskStatus.RUNNING, null, List.of()),
                 null,
                 null);
         state = AgentState.of(List.of(new LocalTask(
@@ -317,7 +317,7 @@ final class EndpointsInContainersTest {
         run("bridge", output);
         Files.writeString(output.resolve("begin"), "");
 
-        Engine.until("the first request has ended", () -> Files.exists(output.resolve("task")));
+        ContainerEngineFixture.until("the first request has ended", () -> Files.exists(output.resolve("task")));
         assertThat(Files.readString(output.resolve("container"))).contains(id());
     }
 

@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("docker")
 final class FilesTest {
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private static MountPoint mount(String volume, String path, boolean readOnly) {
         return new MountPoint(volume, path, readOnly);
@@ -95,8 +95,9 @@ final class FilesTest {
                 .containsEntry(DockerLabels.TASK_ARN, engine.arn());
         engine.runtime().remove(new AgentAction.RemoveTask(task, List.of(ContainerNames.container(task, "web"))));
 
-        Engine.until("volumes are removed", () -> !engine.volumeExists(ownName));
-        Engine.until("scratch space is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "scratch")));
+        ContainerEngineFixture.until("volumes are removed", () -> !engine.volumeExists(ownName));
+        ContainerEngineFixture.until(
+                "scratch space is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "scratch")));
         assertThat(engine.volumeExists(shared)).isTrue();
     }
 
@@ -115,7 +116,8 @@ final class FilesTest {
                 .contains("mode=700")
                 .contains("uid=1234");
         engine.runtime().remove(new AgentAction.RemoveTask(task, List.of(ContainerNames.container(task, "web"))));
-        Engine.until("the volume is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "mem")));
+        ContainerEngineFixture.until(
+                "the volume is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "mem")));
     }
 
     @Test
@@ -173,7 +175,8 @@ final class FilesTest {
                         task.containers().stream()
                                 .map(one -> ContainerNames.container(task, one.name()))
                                 .toList()));
-        Engine.until("the volume is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "v")));
+        ContainerEngineFixture.until(
+                "the volume is removed", () -> !engine.volumeExists(ContainerNames.volume(task, "v")));
     }
 
     @Test

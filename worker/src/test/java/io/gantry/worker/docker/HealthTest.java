@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.config;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.config;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.command.HealthState;
@@ -20,7 +20,7 @@ final class HealthTest {
     private static final String SECOND = "1000000000";
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private static AcsContainer checked(String script, String test, String more) {
         return shell("web", script)
@@ -59,7 +59,7 @@ final class HealthTest {
                         "[\"CMD-SHELL\",\"exit 1\"]",
                         ",\"Retries\":1,\"StartPeriod\":60" + SECOND.substring(1)))
                 .runtimeId();
-        Engine.until(
+        ContainerEngineFixture.until(
                 "it was asked twice",
                 () -> health(id).getLog() != null && health(id).getLog().size() > 1);
 

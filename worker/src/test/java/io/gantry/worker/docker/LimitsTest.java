@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -11,7 +11,7 @@ import io.gantry.common.acs.AcsVolume;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.FoundContainer.Exit;
-import io.gantry.worker.docker.connection.EngineKind;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class LimitsTest {
             "grep hierarchical_memory_limit /sys/fs/cgroup/memory/memory.stat 2>/dev/null";
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @Test
     void memoryAndProcessorSharesAreWhatWasAskedFor() throws Exception {
@@ -123,7 +123,7 @@ final class LimitsTest {
         assertThat(cgroup).isDirectory();
         engine.runtime().release(new AgentAction.Release(task));
 
-        Engine.until("the cgroup is gone", () -> !Files.exists(cgroup));
+        ContainerEngineFixture.until("the cgroup is gone", () -> !Files.exists(cgroup));
         assertThat(Path.of("/sys/fs/cgroup/pids/ecs", engine.key(container).taskId()))
                 .doesNotExist();
     }
@@ -220,16 +220,16 @@ final class LimitsTest {
 
         assertThat(engine.next(AgentEvent.LimitExceeded.class).reason())
                 .isEqualTo("EphemeralStorageError: the task uses 9 MiB of ephemeral storage, and its limit is 8 MiB");
-        Engine.until("the container is killed", () -> !engine.runs(id));
+        ContainerEngineFixture.until("the container is killed", () -> !engine.runs(id));
         Path file = Path.of(engine.inspect(id).getMounts().getFirst().getSource(), "volume");
         assertThat(file).exists();
-        if (EngineKind.of(engine.client()) != EngineKind.DOCKER_CONTAINERD) {
+        if (ContainerEngineKind.of(engine.client()) != ContainerEngineKind.DOCKER_CONTAINERD) {
             assertThat(Path.of(DockerStorage.writableLayer(engine.inspect(id)), "tmp/layer"))
                     .exists();
         }
         engine.runtime().release(new AgentAction.Release(task));
-        Engine.until("the space is free", () -> !Files.exists(file));
+        ContainerEngineFixture.until("the space is free", () -> !Files.exists(file));
         engine.runtime().remove(new AgentAction.RemoveTask(task, List.of(id)));
-        Engine.until("the volume is removed", () -> !Files.exists(file.getParent()));
+        ContainerEngineFixture.until("the volume is removed", () -> !Files.exists(file.getParent()));
     }
 }

@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -28,7 +28,7 @@ final class LoggingTest {
     private static final int LIMIT_MILLIS = 20_000;
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private static AcsContainer talking(String driver, String... options) {
         StringBuilder map = new StringBuilder();

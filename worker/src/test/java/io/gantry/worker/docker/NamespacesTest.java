@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.Container;
@@ -26,7 +26,7 @@ final class NamespacesTest {
     private static final String OWN = "for n in pid ipc; do readlink /proc/self/ns/$n; done";
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private List<Container> pauses() {
         return engine
@@ -47,7 +47,8 @@ final class NamespacesTest {
 
     private List<String> namespaces(AcsTask task, AcsContainer container) throws Exception {
         String id = engine.start(task, container).runtimeId();
-        Engine.until("it has written", () -> engine.log(id).lines().count() == 2);
+        ContainerEngineFixture.until(
+                "it has written", () -> engine.log(id).lines().count() == 2);
         return engine.log(id).lines().toList();
     }
 
@@ -143,7 +144,7 @@ final class NamespacesTest {
         engine.exited(container);
         assertThat(engine.exists(pause)).isTrue();
         engine.runtime().release(new AgentAction.Release(task));
-        Engine.until("the holder is gone", () -> !engine.runs(pause));
+        ContainerEngineFixture.until("the holder is gone", () -> !engine.runs(pause));
         assertThat(engine.exists(facts.runtimeId())).isTrue();
     }
 
@@ -166,7 +167,7 @@ final class NamespacesTest {
         RuntimeFacts facts = engine.start(task, container);
         engine.runtime().removeStray(new AgentAction.RemoveStray(engine.key(container), facts.runtimeId()));
 
-        Engine.until("the holder is gone", () -> pauses().isEmpty());
+        ContainerEngineFixture.until("the holder is gone", () -> pauses().isEmpty());
         assertThat(engine.exists(facts.runtimeId())).isFalse();
     }
 

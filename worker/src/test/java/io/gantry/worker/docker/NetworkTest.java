@@ -1,8 +1,8 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.config;
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.config;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("docker")
 final class NetworkTest {
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private static List<PortMapping> ports(PortMapping... mappings) {
         return List.of(mappings);
@@ -90,8 +90,8 @@ final class NetworkTest {
         assertThat(bindings.getFirst()).isEqualTo(new PortBinding("0.0.0.0", 80, fixed, "tcp"));
         int chosen = bindings.getLast().hostPort();
         assertThat(chosen).isGreaterThan(1023);
-        Engine.until("80 answers", () -> said(fixed).equals("port 80"));
-        Engine.until("81 answers", () -> said(chosen).equals("port 81"));
+        ContainerEngineFixture.until("80 answers", () -> said(fixed).equals("port 80"));
+        ContainerEngineFixture.until("81 answers", () -> said(chosen).equals("port 81"));
     }
 
     @Test
@@ -107,7 +107,8 @@ final class NetworkTest {
 
         assertThat(second.runtimeId()).isEqualTo(first.runtimeId());
         int port = ipv4(second).getFirst().hostPort();
-        Engine.until("it answers at its port of now", () -> said(port).equals("port 80"));
+        ContainerEngineFixture.until(
+                "it answers at its port of now", () -> said(port).equals("port 80"));
     }
 
     @Test
@@ -125,7 +126,7 @@ final class NetworkTest {
         assertThat(binding.protocol()).isEqualTo("udp");
         byte[] text = "hello".getBytes(StandardCharsets.UTF_8);
         try (DatagramSocket socket = new DatagramSocket()) {
-            Engine.until("the datagram arrives", () -> {
+            ContainerEngineFixture.until("the datagram arrives", () -> {
                 try {
                     socket.send(new DatagramPacket(
                             text, text.length, InetAddress.getLoopbackAddress(), binding.hostPort()));
@@ -152,8 +153,9 @@ final class NetworkTest {
                 .containsExactly(Tuple.tuple(80, null), Tuple.tuple(0, "8000-8002"), Tuple.tuple(0, "9000-9001"));
         PortRange host = PortRange.parse(Objects.requireNonNull(bindings.get(1).hostPortRange()));
         assertThat(host.size()).isEqualTo(3);
-        Engine.until("the first answers", () -> said(host.first()).equals("port 8000"));
-        Engine.until("the last answers", () -> said(host.last()).equals("port 8002"));
+        ContainerEngineFixture.until(
+                "the first answers", () -> said(host.first()).equals("port 8000"));
+        ContainerEngineFixture.until("the last answers", () -> said(host.last()).equals("port 8002"));
         assertThat(bindings.get(2).protocol()).isEqualTo("udp");
     }
 
@@ -177,7 +179,8 @@ final class NetworkTest {
         PortRange host =
                 PortRange.parse(Objects.requireNonNull(ipv4(facts).getFirst().hostPortRange()));
         assertThat(host.contains(taken)).isFalse();
-        Engine.until("the range answers", () -> said(host.first()).equals("port 8000"));
+        ContainerEngineFixture.until(
+                "the range answers", () -> said(host.first()).equals("port 8000"));
     }
 
     private int plannedPort(String id, int containerPort) {
@@ -193,11 +196,11 @@ final class NetworkTest {
     void rowsOfPortsDoNotOverlapAndEndSomewhere() {
         int first = freePort() / 100 * 100;
         HostPorts ports = new HostPorts(first, first + 99);
-        int one = ports.row(3, InternetProtocol.TCP);
-        int other = ports.row(3, InternetProtocol.TCP);
+        int one = ports.freeRange(3, InternetProtocol.TCP);
+        int other = ports.freeRange(3, InternetProtocol.TCP);
 
         assertThat(Math.abs(one - other)).isGreaterThanOrEqualTo(3);
-        assertThatThrownBy(() -> ports.row(101, InternetProtocol.TCP))
+        assertThatThrownBy(() -> ports.freeRange(101, InternetProtocol.TCP))
                 .hasMessage("101 contiguous host ports unavailable between %d and %d", first, first + 99);
     }
 
@@ -263,7 +266,7 @@ final class NetworkTest {
 
         assertThat(engine.start(task, container).bindings())
                 .containsExactly(new PortBinding("0.0.0.0", port, port, "tcp"));
-        Engine.until("it answers", () -> said(port).equals("port " + port));
+        ContainerEngineFixture.until("it answers", () -> said(port).equals("port " + port));
     }
 
     @Test
@@ -287,6 +290,7 @@ final class NetworkTest {
         engine.runtime().start(new AgentAction.Start(engine.key(container), first.runtimeId()));
 
         assertThat(ipv4(engine.next(AgentEvent.Started.class).facts())).isEqualTo(ipv4(first));
-        Engine.until("it answers", () -> said(ipv4(first).getFirst().hostPort()).equals("port 80"));
+        ContainerEngineFixture.until(
+                "it answers", () -> said(ipv4(first).getFirst().hostPort()).equals("port 80"));
     }
 }

@@ -1,8 +1,8 @@
 package io.gantry.worker.docker;
 
-import static io.gantry.worker.docker.Engine.config;
-import static io.gantry.worker.docker.Engine.hostConfig;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.config;
+import static io.gantry.worker.docker.ContainerEngineFixture.hostConfig;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,7 +27,7 @@ final class SecurityTest {
     private static final String CAPABILITIES = "grep CapEff /proc/self/status | cut -f2";
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     private static long bits(String hex) {
         return Long.parseUnsignedLong(hex.strip(), 16);
@@ -35,7 +35,7 @@ final class SecurityTest {
 
     @Test
     void commandEntryPointDirectoryAndVariablesAreWhatWasAskedFor() throws Exception {
-        AcsContainer container = AcsContainer.of("web", Engine.IMAGE)
+        AcsContainer container = AcsContainer.of("web", ContainerEngineFixture.IMAGE)
                 .entryPoint(List.of("sh", "-c", "echo $0 $1 $A; pwd"))
                 .command(List.of("one", "two"))
                 .environment(Map.of("A", "b = c"))
@@ -144,7 +144,8 @@ final class SecurityTest {
     @Test
     void anImageCannotClaimPortsOfTheHostByALabel(@TempDir Path context) throws Exception {
         Files.writeString(
-                context.resolve("Dockerfile"), "FROM " + Engine.IMAGE + "\nLABEL io.gantry.host-ports=22/tcp team=a\n");
+                context.resolve("Dockerfile"),
+                "FROM " + ContainerEngineFixture.IMAGE + "\nLABEL io.gantry.host-ports=22/tcp team=a\n");
         String image = engine.client().buildImageCmd(context.toFile()).start().awaitImageId();
         AcsContainer container =
                 AcsContainer.of("web", image).command(List.of("true")).build();
@@ -167,7 +168,7 @@ final class SecurityTest {
         AcsContainer badCapability = shell("b", "true")
                 .dockerConfig(hostConfig("{\"CapAdd\":[\"FLYING\"]}"))
                 .build();
-        AcsContainer badCommand = AcsContainer.of("c", Engine.IMAGE)
+        AcsContainer badCommand = AcsContainer.of("c", ContainerEngineFixture.IMAGE)
                 .command(List.of("/no/such/program"))
                 .build();
         AcsContainer noImage = AcsContainer.of("d", "gantry-test/no-such:1").build();

@@ -1,7 +1,7 @@
 package io.gantry.worker.docker;
 
 import static io.gantry.worker.dataplane.OneTaskProxy.endpoint;
-import static io.gantry.worker.docker.Engine.shell;
+import static io.gantry.worker.docker.ContainerEngineFixture.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
@@ -28,7 +28,7 @@ final class ServiceConnectContainersTest {
             .build();
 
     @RegisterExtension
-    private final Engine engine = new Engine();
+    private final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @TempDir
     Path directory;
@@ -48,7 +48,8 @@ final class ServiceConnectContainersTest {
                 proxy.serve(back);
                 vpc.describe(task.arn());
                 engine.start(task, WEB);
-                Engine.until("the server listens", () -> vpc.get(8080).endsWith("hello\n"));
+                ContainerEngineFixture.until(
+                        "the server listens", () -> vpc.get(8080).endsWith("hello\n"));
                 proxy.serve(endpoint("db.shop", 5432, AppProtocol.TCP, 9000), back);
 
                 assertThat(engine.output(task, caller))

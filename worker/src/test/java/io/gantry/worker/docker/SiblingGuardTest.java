@@ -34,7 +34,7 @@ final class SiblingGuardTest {
     private static final long LONG_LEASE_MILLIS = 3_600_000;
 
     @RegisterExtension
-    final Engine engine = new Engine();
+    final ContainerEngineFixture engine = new ContainerEngineFixture();
 
     @TempDir
     private Path directory;
@@ -63,7 +63,7 @@ final class SiblingGuardTest {
     }
 
     private String container() {
-        String id = client.createContainerCmd(Engine.IMAGE)
+        String id = client.createContainerCmd(ContainerEngineFixture.IMAGE)
                 .withCmd("sleep", "600")
                 .withHostConfig(HostConfig.newHostConfig()
                         .withBinds(new Bind(directory.toString(), new Volume(directory.toString()))))
@@ -109,7 +109,7 @@ final class SiblingGuardTest {
         fence().cover("t1.web", LEASE_MILLIS, "cgroup " + brief);
         fence().cover("t2.web", LONG_LEASE_MILLIS, "cgroup " + lasting);
 
-        Engine.until("it has ended", () -> !runs(brief));
+        ContainerEngineFixture.until("it has ended", () -> !runs(brief));
         assertThat(fence().ageMillis()).isGreaterThanOrEqualTo(LEASE_MILLIS);
         assertThat(runs(lasting)).isTrue();
     }
@@ -124,7 +124,7 @@ final class SiblingGuardTest {
         fence().cover("t1.web", LEASE_MILLIS, "cgroup " + victim);
         assertThat(guard()).isNotEqualTo(leaving);
         assertThat(Path.of("/proc", leaving)).doesNotExist();
-        Engine.until("it has ended", () -> !runs(victim));
+        ContainerEngineFixture.until("it has ended", () -> !runs(victim));
     }
 
     @Test
@@ -136,6 +136,6 @@ final class SiblingGuardTest {
 
         fence().watch();
         assertThat(guard()).isNotEqualTo(killed);
-        Engine.until("it has ended", () -> !runs(victim));
+        ContainerEngineFixture.until("it has ended", () -> !runs(victim));
     }
 }

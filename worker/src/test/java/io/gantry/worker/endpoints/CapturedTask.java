@@ -7,7 +7,7 @@ import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.worker.core.AgentEvent.Health;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.LocalContainer;
-import io.gantry.worker.core.LocalContainer.Checkup;
+import io.gantry.worker.core.LocalContainer.HealthCheckResult;
 import io.gantry.worker.core.LocalContainer.Phase;
 import io.gantry.worker.core.LocalContainer.Run;
 import io.gantry.worker.core.LocalTask;
@@ -58,7 +58,7 @@ final class CapturedTask {
                                 "2026-11-22T07:01:59.026263241Z",
                                 Map.of(),
                                 List.of()),
-                        new Checkup(Health.UNKNOWN, null, null, null)),
+                        new HealthCheckResult(Health.UNKNOWN, null, null, null)),
                 container(
                         web(),
                         facts(
@@ -70,7 +70,7 @@ final class CapturedTask {
                                 "2026-11-22T07:01:48.542698168Z",
                                 Map.of("tier", "front", LABELS + "container-name", "web"),
                                 List.of(scratch())),
-                        new Checkup(
+                        new HealthCheckResult(
                                 Health.HEALTHY,
                                 Instant.parse("2026-11-22T07:01:53.644Z").toEpochMilli(),
                                 "",
@@ -130,14 +130,14 @@ final class CapturedTask {
                 new RuntimeFacts.Details(created, started, labels, mounts, null));
     }
 
-    private static LocalContainer container(AcsContainer spec, RuntimeFacts facts, Checkup checkup) {
+    private static LocalContainer container(AcsContainer spec, RuntimeFacts facts, HealthCheckResult checkup) {
         return new LocalContainer(
                 spec,
                 Phase.RUNNING,
                 new Run(facts.runtimeId(), facts, true, null, null, 0),
                 checkup,
                 null,
-                new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
+                new LocalContainer.Acknowledged(TaskStatus.RUNNING, null, List.of()),
                 null,
                 null);
     }

@@ -122,7 +122,7 @@ class FaultRoutesTest {
 
         Reply unknown = call(routes, "POST", "other", "latency/stop", "");
         assertThat(unknown.status()).isEqualTo(404);
-        assertThat(unknown.stranger()).isTrue();
+        assertThat(unknown.unknownId()).isTrue();
         assertThat(call(routes, "POST", ID, "latency/pause", "").status()).isEqualTo(404);
         assertThat(call(routes, "GET", ID, "latency/status", "").status()).isEqualTo(405);
     }

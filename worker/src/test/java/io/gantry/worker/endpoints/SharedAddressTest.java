@@ -181,10 +181,10 @@ class SharedAddressTest {
                 vertx,
                 request -> request.path().equals("/v4/known")
                         ? Reply.message(200, request.query() + request.body())
-                        : Reply.message(404, "unknown").fromStranger(),
+                        : Reply.message(404, "unknown").withUnknownId(),
                 new TaskShares(time, _ -> null),
                 "token-b");
-        var ignorant = new HttpFront(vertx, _ -> Reply.message(404, "unknown").fromStranger(), null, "token-c");
+        var ignorant = new HttpFront(vertx, _ -> Reply.message(404, "unknown").withUnknownId(), null, "token-c");
         var b = new Registrations(directory, "b");
         b.register(knowing.listen("127.0.0.1", 0).actualPort(), "token-b");
         var c = new Registrations(directory, "c");

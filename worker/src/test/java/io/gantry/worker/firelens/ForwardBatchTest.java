@@ -2,9 +2,9 @@ package io.gantry.worker.firelens;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Pattern;

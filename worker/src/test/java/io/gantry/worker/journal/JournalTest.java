@@ -122,7 +122,7 @@ final class JournalTest {
                 .containers(List.of(AcsContainer.of("web", "busybox").build()))
                 .build();
         try (Journal journal = open()) {
-            journal.save(new Agent(AgentSettings.usual())
+            journal.save(new Agent(AgentSettings.defaults())
                     .step(AgentState.EMPTY, new AgentEvent.Assigned(task), 1)
                     .state());
         }
@@ -198,7 +198,7 @@ final class JournalTest {
     }
 
     private static AgentState threeTasks() {
-        Agent agent = new Agent(AgentSettings.usual());
+        Agent agent = new Agent(AgentSettings.defaults());
         AgentState state = AgentState.EMPTY;
         for (String id : List.of("t1", "t2", "t3")) {
             AcsContainer container = AcsContainer.of("web", "busybox")

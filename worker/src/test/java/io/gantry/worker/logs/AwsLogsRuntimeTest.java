@@ -84,7 +84,7 @@ public abstract class AwsLogsRuntimeTest {
                 .containers(List.of(container))
                 .build();
         startWorker();
-        state = new Agent(AgentSettings.usual())
+        state = new Agent(AgentSettings.defaults())
                 .step(state, new AgentEvent.Assigned(task), 0)
                 .state();
         runtime.create(new AgentAction.Create(key, task, container));

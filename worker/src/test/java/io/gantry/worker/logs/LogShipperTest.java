@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.time.Await;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import io.gantry.worker.session.AccessKey;
 import java.nio.file.Path;
 import java.time.Duration;

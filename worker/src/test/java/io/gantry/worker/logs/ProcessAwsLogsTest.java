@@ -7,6 +7,7 @@ import io.gantry.worker.runtime.InjectedEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 
 @Tag("not-quick")
 final class ProcessAwsLogsTest extends AwsLogsRuntimeTest {

@@ -28,7 +28,7 @@ class BridgeFilterTest {
 
     @Test
     void restoredRulesBlockAConnectionThatBeganAfterAFlush() throws IOException {
-        String obstacle = HostNetwork.obstacle();
+        String obstacle = HostNetwork.unsupportedReason();
         assumeTrue(obstacle == null, "no network namespaces here: " + obstacle);
         List<String> names = List.of(prefix + 0, prefix + 1, prefix + 2);
         try {

@@ -80,7 +80,7 @@ class DataPlaneTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String obstacle = HostNetwork.obstacle();
+        String obstacle = HostNetwork.unsupportedReason();
         assumeTrue(obstacle == null, "awsvpc cannot be enforced here: " + obstacle);
         bed = new Testbed();
         bed.start();

@@ -43,7 +43,7 @@ class EmulatedAddressesTest {
         var config =
                 new BalancerConfig("arn", BalancerConfig.Type.APPLICATION, "vpc", Map.of(), List.of(), List.of(group));
 
-        WiredNode wired =
+        WiredBalancerNode wired =
                 EmulatedAddresses.wire(new BalancerNode("node", "127.77.0.1", List.of(), List.of(), config), vpc);
 
         List<Target> targets = wired.node().config().targetGroups().getFirst().targets();

@@ -28,7 +28,7 @@ public final class OneTaskVpc implements AutoCloseable {
 
     /** The endpoint answers {@code metadata}; its port number also serves as the tunnel port. */
     public OneTaskVpc(Mode mode, Path directory) throws IOException {
-        String obstacle = mode == Mode.ENFORCED ? HostNetwork.obstacle() : null;
+        String obstacle = mode == Mode.ENFORCED ? HostNetwork.unsupportedReason() : null;
         assumeTrue(obstacle == null, "awsvpc cannot be enforced here: " + obstacle);
         endpoint = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         endpoint.createContext("/", exchange -> {

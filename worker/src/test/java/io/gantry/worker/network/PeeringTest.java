@@ -56,7 +56,7 @@ class PeeringTest {
 
     @Test
     void trafficNeedsAPeeringRoutesOnBothSidesAndASecurityGroup() throws Exception {
-        String obstacle = HostNetwork.obstacle();
+        String obstacle = HostNetwork.unsupportedReason();
         assumeTrue(obstacle == null, "awsvpc cannot be enforced here: " + obstacle);
         try (var bed = new Testbed()) {
             bed.start();

@@ -10,9 +10,9 @@ import io.gantry.common.time.Await;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
-import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
-import io.gantry.worker.runtime.FakeEnd;
+import io.gantry.worker.runtime.ContainerStreams.ExecRequest;
+import io.gantry.worker.runtime.ContainerStreams.LogsRequest;
+import io.gantry.worker.runtime.FakeStreamPeer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,11 +87,11 @@ final class ProcessStreamsTest {
         }
     }
 
-    private CompletableFuture<Integer> begin(FakeEnd other, String... command) {
-        return begin(other, new ExecAsk(List.of(command), false, 0, 0));
+    private CompletableFuture<Integer> begin(FakeStreamPeer other, String... command) {
+        return begin(other, new ExecRequest(List.of(command), false, 0, 0));
     }
 
-    private CompletableFuture<Integer> begin(FakeEnd other, ExecAsk ask) {
+    private CompletableFuture<Integer> begin(FakeStreamPeer other, ExecRequest ask) {
         return CompletableFuture.supplyAsync(
                         () -> {
                             try {
@@ -111,14 +111,14 @@ final class ProcessStreamsTest {
     void aCommandSeesTheSecretsOfTheProcess() throws Exception {
         run("touch ready; sleep 100; true", Map.of("TOKEN", "a=b"));
         awaitTrue(() -> Files.exists(place().path().resolve("work/ready")));
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         assertThat(begin(other, "sh", "-c", "echo $TOKEN").join()).isZero();
         assertThat(other.stdout()).isEqualTo("a=b\n");
     }
 
     private String logs(@Nullable Integer tail) throws Exception {
-        var other = new FakeEnd();
-        streams().logs(ID, new LogsAsk(false, tail, null, false), other);
+        var other = new FakeStreamPeer();
+        streams().logs(ID, new LogsRequest(false, tail, null, false), other);
         return other.stdout() + other.stderr();
     }
 
@@ -145,8 +145,8 @@ final class ProcessStreamsTest {
     @Test
     void followedLogsEndWithTheProcess() throws Exception {
         run("echo begin; echo oops >&2; sleep 1; echo end");
-        var other = new FakeEnd();
-        streams().logs(ID, new LogsAsk(true, null, null, false), other);
+        var other = new FakeStreamPeer();
+        streams().logs(ID, new LogsRequest(true, null, null, false), other);
         assertThat(other.stdout()).isEqualTo("begin\nend\n");
         assertThat(other.stderr()).isEqualTo("oops\n");
     }
@@ -154,15 +154,16 @@ final class ProcessStreamsTest {
     @Test
     void whatTheFilesDoNotHaveIsRefused() throws Exception {
         run("true");
-        assertThatThrownBy(() -> streams().logs(ID, new LogsAsk(false, 1, null, true), new FakeEnd()))
+        assertThatThrownBy(() -> streams().logs(ID, new LogsRequest(false, 1, null, true), new FakeStreamPeer()))
                 .hasMessageContaining("no timestamps");
-        var terminal = new ExecAsk(List.of("sh"), true, 0, 0);
+        var terminal = new ExecRequest(List.of("sh"), true, 0, 0);
         var without = new ProcessStreams(directory, false);
-        assertThatThrownBy(() -> without.exec(ID, terminal, new FakeEnd())).hasMessageContaining("to make a terminal");
-        assertThatThrownBy(() -> streams().logs("gone", new LogsAsk(false, 1, null, false), new FakeEnd()))
+        assertThatThrownBy(() -> without.exec(ID, terminal, new FakeStreamPeer()))
+                .hasMessageContaining("to make a terminal");
+        assertThatThrownBy(() -> streams().logs("gone", new LogsRequest(false, 1, null, false), new FakeStreamPeer()))
                 .hasMessageContaining("removed");
         awaitTrue(() -> place().exit() != null);
-        assertThat(begin(new FakeEnd(), "true"))
+        assertThat(begin(new FakeStreamPeer(), "true"))
                 .failsWithin(10, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withMessageContaining("does not run");
@@ -172,23 +173,23 @@ final class ProcessStreamsTest {
     void aCommandRunsBesideTheProcessWithItsEnvironment() throws Exception {
         run("echo here >file; sleep 100");
         awaitTrue(() -> Files.exists(place().path().resolve("work/file")));
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code = begin(other, "sh", "-c", "cat - file; echo $GREETING; echo err >&2; exit 5");
         other.type("typed\n");
         other.typeNoMore();
         assertThat(code.join()).isEqualTo(5);
         assertThat(other.stdout()).isEqualTo("typed\nhere\nhello\n");
         assertThat(other.stderr()).isEqualTo("err\n");
-        assertThat(begin(new FakeEnd(), "nonesuch").join()).isEqualTo(127);
+        assertThat(begin(new FakeStreamPeer(), "nonesuch").join()).isEqualTo(127);
     }
 
     @Test
     void aCommandGetsATerminalOfTheCallersSize() throws Exception {
         run("sleep 100");
         assertThat(streams().terminals()).isTrue();
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         String script = "stty size; read line; stty size; echo \"$line's $TERM\"; read line; exit 3";
-        CompletableFuture<Integer> code = begin(other, new ExecAsk(List.of("sh", "-c", script), true, 100, 30));
+        CompletableFuture<Integer> code = begin(other, new ExecRequest(List.of("sh", "-c", script), true, 100, 30));
         other.awaitStdout(text -> text.equals("30 100\r\n"));
         other.resize(90, 20);
         other.type("typed\r");
@@ -202,9 +203,9 @@ final class ProcessStreamsTest {
     @Test
     void aSizeCountsThatIsToldBeforeThereIsATerminal() throws Exception {
         run("sleep 100");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         String script = "until stty size | grep '20 90'; do sleep 0.1; done";
-        CompletableFuture<Integer> code = begin(other, new ExecAsk(List.of("sh", "-c", script), true, 0, 0));
+        CompletableFuture<Integer> code = begin(other, new ExecRequest(List.of("sh", "-c", script), true, 0, 0));
         other.resize(90, 20);
         assertThat(code.get(20, TimeUnit.SECONDS)).isZero();
     }
@@ -212,9 +213,9 @@ final class ProcessStreamsTest {
     @Test
     void aTerminalGoesWithItsCaller() throws Exception {
         run("sleep 100");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code =
-                begin(other, new ExecAsk(List.of("sh", "-c", "echo $$; sleep 777"), true, 0, 0));
+                begin(other, new ExecRequest(List.of("sh", "-c", "echo $$; sleep 777"), true, 0, 0));
         other.awaitStdout(text -> text.endsWith("\n"));
         long pid = Long.parseLong(other.stdout().strip());
         other.leave();
@@ -225,9 +226,9 @@ final class ProcessStreamsTest {
     @Test
     void aCommandEndsWithItsContainer() throws Exception {
         run("sleep 100");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code =
-                begin(other, new ExecAsk(List.of("sh", "-c", "echo on; sleep 777"), true, 0, 0));
+                begin(other, new ExecRequest(List.of("sh", "-c", "echo on; sleep 777"), true, 0, 0));
         other.awaitStdout(text -> text.equals("on\r\n"));
         ProcessSpec spec = Check.present(place().spec(), "spec");
         ProcStat began = Check.present(place().began(), "process");
@@ -238,7 +239,7 @@ final class ProcessStreamsTest {
     @Test
     void aCommandWhoseCallerLeavesIsEnded() throws Exception {
         run("sleep 100");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code = begin(other, "sh", "-c", "echo $$; sleep 777; true");
         other.awaitStdout(text -> text.endsWith("\n"));
         long pid = Long.parseLong(other.stdout().strip());

@@ -2,8 +2,8 @@ package io.gantry.worker.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -24,8 +24,8 @@ final class StageWorkTest {
 
     /** Returns once the engine is busy with as many starts as it is asked for at a time. */
     private void occupy() throws InterruptedException {
-        var begun = new CountDownLatch(StageWork.STARTS);
-        for (int i = 0; i < StageWork.STARTS; i++) {
+        var begun = new CountDownLatch(StageWork.MAX_CONCURRENT_STARTS);
+        for (int i = 0; i < StageWork.MAX_CONCURRENT_STARTS; i++) {
             String name = "first" + i;
             work.begin(key(name), Stage.START, () -> {
                 begun.countDown();
@@ -40,12 +40,12 @@ final class StageWorkTest {
     void anOrderThatIsCalledOffBeforeItsTurnNeverBegins() throws InterruptedException {
         occupy();
         work.begin(key("unwanted"), Stage.START, () -> carriedOut.add("unwanted"));
-        work.callOff(key("unwanted"), Stage.START);
-        assertThat(events).containsExactly(new AgentEvent.CalledOff(key("unwanted"), Stage.START));
+        work.cancel(key("unwanted"), Stage.START);
+        assertThat(events).containsExactly(new AgentEvent.Cancelled(key("unwanted"), Stage.START));
 
         work.begin(key("wanted"), Stage.START, () -> carriedOut.add("wanted"));
         engineAnswers.countDown();
-        for (int i = 0; i <= StageWork.STARTS; i++) {
+        for (int i = 0; i <= StageWork.MAX_CONCURRENT_STARTS; i++) {
             assertThat(carriedOut.take()).isNotEqualTo("unwanted");
         }
         assertThat(events).hasSize(1);
@@ -54,11 +54,11 @@ final class StageWorkTest {
     @Test
     void anOrderThatHasBegunGoesOn() throws InterruptedException {
         occupy();
-        work.callOff(key("first0"), Stage.START);
+        work.cancel(key("first0"), Stage.START);
         assertThat(events).isEmpty();
 
         engineAnswers.countDown();
-        for (int i = 0; i < StageWork.STARTS; i++) {
+        for (int i = 0; i < StageWork.MAX_CONCURRENT_STARTS; i++) {
             carriedOut.take();
         }
         assertThat(events).isEmpty();

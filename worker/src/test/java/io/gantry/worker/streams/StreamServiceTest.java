@@ -12,14 +12,14 @@ import io.gantry.common.stream.StreamControl;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentEvent.Health;
 import io.gantry.worker.core.LocalContainer;
-import io.gantry.worker.core.LocalContainer.Checkup;
+import io.gantry.worker.core.LocalContainer.HealthCheckResult;
 import io.gantry.worker.core.LocalContainer.Phase;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.core.TaskStatus;
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.OtherEnd;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
@@ -67,7 +67,7 @@ final class StreamServiceTest {
     /** Containers that do what the command's first word says. */
     private final class Script implements ContainerStreams {
         @Override
-        public OutputReader output(String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) {
+        public OutputReader output(String runtimeId, Map<StreamPeer.Output, OutputReader.Position> from) {
             throw new UnsupportedOperationException();
         }
 
@@ -77,13 +77,13 @@ final class StreamServiceTest {
         }
 
         @Override
-        public void logs(String runtimeId, LogsAsk ask, OtherEnd other) throws IOException {
+        public void logs(String runtimeId, LogsRequest ask, StreamPeer other) throws IOException {
             byte[] text = (runtimeId + " " + ask).getBytes(StandardCharsets.UTF_8);
             other.write(Output.STDERR, text, text.length);
         }
 
         @Override
-        public int exec(String runtimeId, ExecAsk ask, OtherEnd other) throws IOException {
+        public int exec(String runtimeId, ExecRequest ask, StreamPeer other) throws IOException {
             other.onLeft(() -> left.complete(true));
             begun.complete(true);
             other.onResize((columns, rows) -> size.complete(columns + "x" + rows));
@@ -122,9 +122,9 @@ final class StreamServiceTest {
                 AcsContainer.of(name, "busybox").build(),
                 phase,
                 new LocalContainer.Run(id, null, id != null, null, null, 0),
-                new Checkup(Health.UNKNOWN, null, null, null),
+                new HealthCheckResult(Health.UNKNOWN, null, null, null),
                 null,
-                new LocalContainer.Told(TaskStatus.PENDING, null, List.of()),
+                new LocalContainer.Acknowledged(TaskStatus.PENDING, null, List.of()),
                 null,
                 null);
     }
@@ -187,7 +187,7 @@ final class StreamServiceTest {
         ServerWebSocket socket = begin(order("logs", TASK, "web"));
         assertThat(socket.query()).isEqualTo("stream=s1");
         assertThat(socket.headers().get("Authorization")).isEqualTo("signed");
-        assertThat(next()).startsWith("2:id-of-web LogsAsk[follow=true, tail=7");
+        assertThat(next()).startsWith("2:id-of-web LogsRequest[follow=true, tail=7");
         assertThat(next()).isEqualTo(new StreamControl.Exit(0).encode());
     }
 

@@ -41,7 +41,7 @@ final class TestWorker implements AutoCloseable {
     private final Path shared;
     private final List<URI> endpoints;
     private final BlockingQueue<GantryVolumeStatusMessage> reports = new LinkedBlockingQueue<>();
-    private final Agent agent = new Agent(AgentSettings.usual());
+    private final Agent agent = new Agent(AgentSettings.defaults());
     private volatile AgentState state = AgentState.EMPTY;
     private Volumes volumes;
 
@@ -145,7 +145,7 @@ final class TestWorker implements AutoCloseable {
     void stop(String task) {
         state = agent.step(state, new AgentEvent.Assigned(AcsTask.stop(arn(task))), 0)
                 .state();
-        var calledOff = new AgentEvent.CalledOff(new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
+        var calledOff = new AgentEvent.Cancelled(new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
         state = agent.step(state, calledOff, 0).state();
         volumes.release();
     }

@@ -1,6 +1,6 @@
 package io.gantry.control.admin;
 
-import io.gantry.control.services.ecs.core.reconcile.Obstacles;
+import io.gantry.control.services.ecs.core.reconcile.RolloutBlockers;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.rollout.Stages;
@@ -42,7 +42,7 @@ final class WhyRollout {
             }
         }
         lines.addAll(stage(state, service));
-        lanes.forEach(lane -> Obstacles.all(state, lane).forEach(each -> lines.add(service.message(each))));
+        lanes.forEach(lane -> RolloutBlockers.all(state, lane).forEach(each -> lines.add(service.message(each))));
         lines.addAll(targets(state, service));
         lines.addAll(unhealthy(state, service));
         lines.addAll(failures(state, service));

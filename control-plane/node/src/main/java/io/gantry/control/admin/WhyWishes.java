@@ -23,7 +23,7 @@ final class WhyWishes {
     static List<String> of(Demand demand) {
         Preference preference = demand.preference();
         var lines = new ArrayList<String>();
-        if (preference.priority() != Priority.USUAL) {
+        if (preference.priority() != Priority.DEFAULT_PRIORITY) {
             lines.add("Its priority is %d (gantry:priority).".formatted(preference.priority()));
         }
         if (!preference.avoid().isEmpty()) {

@@ -73,7 +73,8 @@ public record LimitsConfig(
             throw new IllegalArgumentException("expected name=number, not '" + text + "'");
         }
         if (!Quotas.exists(parts[0])) {
-            throw new IllegalArgumentException("there is no quota named '" + parts[0] + "'; see docs/limits.md");
+            throw new IllegalArgumentException(
+                    "there is no quota named '" + parts[0] + "'; see docs/reference/quotas.md");
         }
         return Map.entry(parts[0], Integer.valueOf(parts[1]));
     }

@@ -3,7 +3,7 @@ package io.gantry.control.events;
 import io.gantry.common.model.Arn;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorRefused;
-import io.gantry.control.services.ecs.api.EventForm.Told;
+import io.gantry.control.services.ecs.api.EventForm.RenderedEvent;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -75,7 +75,7 @@ record EventFilter(
         return name.substring(name.lastIndexOf('/') + 1);
     }
 
-    boolean wants(Told event) {
+    boolean wants(RenderedEvent event) {
         return event.cluster().startsWith(clusters)
                 && (detailTypes.isEmpty()
                         || detailTypes.contains(event.detailType().toLowerCase(Locale.ROOT)))

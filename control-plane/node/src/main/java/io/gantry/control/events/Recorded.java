@@ -1,13 +1,13 @@
 package io.gantry.control.events;
 
-import io.gantry.control.services.ecs.api.EventForm.Told;
+import io.gantry.control.services.ecs.api.EventForm.RenderedEvent;
 import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
 /** An event as it is kept. */
-record Recorded(EventId id, long millis, Told told) {
+record Recorded(EventId id, long millis, RenderedEvent told) {
 
     void writeTo(DataOutputStream out) throws IOException {
         out.writeLong(id.sequence());
@@ -31,6 +31,6 @@ record Recorded(EventId id, long millis, Told told) {
         String task = in.readUTF();
         String status = in.readUTF();
         byte[] json = in.readNBytes(in.readInt());
-        return new Recorded(id, millis, new Told(type, cluster, group, task, status, json));
+        return new Recorded(id, millis, new RenderedEvent(type, cluster, group, task, status, json));
     }
 }

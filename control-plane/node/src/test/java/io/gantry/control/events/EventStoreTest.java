@@ -3,7 +3,7 @@ package io.gantry.control.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.VirtualTime;
-import io.gantry.control.services.ecs.api.EventForm.Told;
+import io.gantry.control.services.ecs.api.EventForm.RenderedEvent;
 import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -39,7 +39,7 @@ class EventStoreTest {
         var json = new byte[EVENT_BYTES];
         random.nextBytes(json);
         var frame = new FrameMaker(sequence - 1);
-        var told = new Told("type", "cluster", "group", "task", "RUNNING", json);
+        var told = new RenderedEvent("type", "cluster", "group", "task", "RUNNING", json);
         frame.add(new Recorded(new EventId(sequence, 0), time.nowMillis(), told));
         frame.cover(sequence, time.nowMillis());
         store.append(frame.finish());

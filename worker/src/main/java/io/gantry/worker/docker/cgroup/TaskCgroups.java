@@ -50,7 +50,7 @@ public final class TaskCgroups {
         }
     }
 
-    public boolean work() {
+    public boolean areSupported() {
         return tree != null;
     }
 

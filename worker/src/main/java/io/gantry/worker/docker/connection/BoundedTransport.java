@@ -89,7 +89,7 @@ public final class BoundedTransport implements InvocationHandler {
             call.interrupt();
             throw timeout;
         } catch (ExecutionException failure) {
-            throw asItWas(failure);
+            throw unwrap(failure);
         } catch (InterruptedException interrupted) {
             call.interrupt();
             Thread.currentThread().interrupt();
@@ -101,7 +101,7 @@ public final class BoundedTransport implements InvocationHandler {
             Callable<@Nullable Response> request, boolean streams, CompletableFuture<Response> answer) {
         try {
             Response response = Check.present(request.call(), "answer of the engine");
-            Response whole = streams ? response : Whole.of(response);
+            Response whole = streams ? response : BufferedResponse.of(response);
             if (!answer.complete(whole)) {
                 whole.close();
             }
@@ -117,7 +117,7 @@ public final class BoundedTransport implements InvocationHandler {
                         .formatted(limit.transition(), CallLimit.text(limit.limit())));
     }
 
-    private static RuntimeException asItWas(ExecutionException failure) {
+    private static RuntimeException unwrap(ExecutionException failure) {
         return switch (failure.getCause()) {
             case RuntimeException unchecked -> unchecked;
             case IOException checked -> new UncheckedIOException(checked);
@@ -126,23 +126,23 @@ public final class BoundedTransport implements InvocationHandler {
     }
 
     /** An answer that has arrived to the end. */
-    private static final class Whole implements Response {
+    private static final class BufferedResponse implements Response {
         private final int status;
         private final Map<String, List<String>> headers;
         private final byte[] content;
 
-        private Whole(int status, Map<String, List<String>> headers, byte[] content) {
+        private BufferedResponse(int status, Map<String, List<String>> headers, byte[] content) {
             this.status = status;
             this.headers = headers;
             this.content = content;
         }
 
-        static Whole of(Response response) throws IOException {
+        static BufferedResponse of(Response response) throws IOException {
             try (response) {
                 InputStream body = response.getBody();
                 byte[] content = body == null ? new byte[0] : body.readAllBytes();
                 int status = DockerErrors.normalizeStatus(response.getStatusCode(), content);
-                return new Whole(status, response.getHeaders(), content);
+                return new BufferedResponse(status, response.getHeaders(), content);
             }
         }
 

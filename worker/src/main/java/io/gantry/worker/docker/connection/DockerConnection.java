@@ -51,13 +51,13 @@ public final class DockerConnection {
     public static DefaultDockerClientConfig settings() {
         DefaultDockerClientConfig.Builder builder = DefaultDockerClientConfig.createDefaultConfigBuilder();
         return System.getenv("DOCKER_HOST") == null
-                ? locate(builder, UsualEngine.sockets(System.getenv()))
+                ? locate(builder, ContainerEngineDetector.sockets(System.getenv()))
                 : builder.build();
     }
 
     static DefaultDockerClientConfig locate(DefaultDockerClientConfig.Builder builder, List<Path> sockets) {
         DefaultDockerClientConfig configured = builder.build();
-        if (!configured.getDockerHost().toString().equals("unix://" + UsualEngine.DOCKER)) {
+        if (!configured.getDockerHost().toString().equals("unix://" + ContainerEngineDetector.DEFAULT_DOCKER_SOCKET)) {
             return configured;
         }
         return sockets.stream()

@@ -96,7 +96,7 @@ public final class DockerErrors {
     }
 
     /** Whether a host port of the container is already in use. */
-    public static boolean saysPortTaken(DockerException rejection) {
+    public static boolean isPortConflict(DockerException rejection) {
         return PORT_TAKEN.matcher(daemonMessage(rejection)).find();
     }
 
@@ -108,11 +108,11 @@ public final class DockerErrors {
     static EngineException timeout(String transition, Duration waited) {
         return new EngineException(
                 "DockerTimeoutError",
-                "Could not transition to " + transition + "; timed out after waiting " + spelt(waited));
+                "Could not transition to " + transition + "; timed out after waiting " + goDuration(waited));
     }
 
     /** Formats a duration as Go does: 30s, 4m0s, 2h0m0s. */
-    private static String spelt(Duration duration) {
+    private static String goDuration(Duration duration) {
         String seconds = duration.toSecondsPart() + "s";
         if (duration.toMinutes() == 0) {
             return seconds;

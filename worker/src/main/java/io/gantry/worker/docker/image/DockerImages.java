@@ -6,7 +6,7 @@ import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.gantry.common.model.EcrImage;
-import io.gantry.worker.docker.connection.EngineKind;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;
@@ -32,13 +32,13 @@ public final class DockerImages {
     private final DockerClient client;
     private final PullBehavior behavior;
     private final ImageSettings settings;
-    private final ImageMemory memory;
+    private final PulledImages memory;
     private final Semaphore slots;
     private final StoredLogins storedLogins = new StoredLogins(System.getenv());
-    private @Nullable EngineKind kind;
-    private final Map<Flight, CompletableFuture<@Nullable String>> underWay = new ConcurrentHashMap<>();
+    private @Nullable ContainerEngineKind kind;
+    private final Map<PullKey, CompletableFuture<@Nullable String>> underWay = new ConcurrentHashMap<>();
 
-    public DockerImages(DockerClient client, PullBehavior behavior, ImageSettings settings, ImageMemory memory) {
+    public DockerImages(DockerClient client, PullBehavior behavior, ImageSettings settings, PulledImages memory) {
         this.client = client;
         this.behavior = behavior;
         this.settings = settings;
@@ -53,7 +53,7 @@ public final class DockerImages {
     }
 
     /** Identifies a pull in progress. Access depends on the login, so different logins share no pull. */
-    private record Flight(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
+    private record PullKey(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
 
     /**
      * The engine's copy of an image.
@@ -145,16 +145,16 @@ public final class DockerImages {
             String image, @Nullable RegistryLogin ofTask, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
         if (ofTask == null) {
-            return pullWithOthers(new Flight(image, engineLogin(image), access, hasCopy));
+            return startOrJoinPull(new PullKey(image, engineLogin(image), access, hasCopy));
         }
         try {
-            return pullWithOthers(new Flight(image, ofTask, access, hasCopy));
+            return startOrJoinPull(new PullKey(image, ofTask, access, hasCopy));
         } catch (NamedFailureException failure) {
             RegistryLogin ofEngine = PullErrors.isDenied(failure) ? engineLogin(image) : null;
             if (ofEngine == null) {
                 throw failure;
             }
-            return pullWithOthers(new Flight(image, ofEngine, access, hasCopy));
+            return startOrJoinPull(new PullKey(image, ofEngine, access, hasCopy));
         }
     }
 
@@ -177,14 +177,14 @@ public final class DockerImages {
         return digest == null
                         || name.digest() != null
                         || memory.wasPulled(id(here), image)
-                        || kind() == EngineKind.DOCKER
+                        || kind() == ContainerEngineKind.DOCKER
                 ? digest
                 : null;
     }
 
-    private synchronized EngineKind kind() {
+    private synchronized ContainerEngineKind kind() {
         if (kind == null) {
-            kind = EngineKind.of(client);
+            kind = ContainerEngineKind.of(client);
         }
         return kind;
     }
@@ -203,7 +203,7 @@ public final class DockerImages {
 
     /** Names of the images that are being pulled now. */
     public List<String> underWay() {
-        return underWay.keySet().stream().map(Flight::image).toList();
+        return underWay.keySet().stream().map(PullKey::image).toList();
     }
 
     boolean has(String image) {
@@ -218,10 +218,10 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pullWithOthers(Flight pullKey) throws InterruptedException {
+    private @Nullable String startOrJoinPull(PullKey pullKey) throws InterruptedException {
         CompletableFuture<@Nullable String> result = underWay.computeIfAbsent(pullKey, _ -> {
             CompletableFuture<@Nullable String> begun = new CompletableFuture<>();
-            Thread.ofVirtual().name("pull").start(() -> land(pullKey, begun));
+            Thread.ofVirtual().name("pull").start(() -> runPull(pullKey, begun));
             return begun;
         });
         try {
@@ -234,9 +234,9 @@ public final class DockerImages {
         }
     }
 
-    private void land(Flight pullKey, CompletableFuture<@Nullable String> result) {
+    private void runPull(PullKey pullKey, CompletableFuture<@Nullable String> result) {
         try {
-            String digest = pullPatiently(pullKey);
+            String digest = pullWithRetries(pullKey);
             underWay.remove(pullKey);
             result.complete(digest);
         } catch (NamedFailureException failure) {
@@ -245,7 +245,7 @@ public final class DockerImages {
         } catch (IOException | RuntimeException failure) {
             underWay.remove(pullKey);
             result.completeExceptionally(
-                    new NamedFailureException("CannotPullContainerError", PullErrors.words(failure), failure));
+                    new NamedFailureException("CannotPullContainerError", PullErrors.errorText(failure), failure));
         } catch (InterruptedException interrupted) {
             underWay.remove(pullKey);
             result.completeExceptionally(interrupted);
@@ -253,7 +253,7 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pullPatiently(Flight pullKey) throws IOException, InterruptedException {
+    private @Nullable String pullWithRetries(PullKey pullKey) throws IOException, InterruptedException {
         slots.acquire();
         try {
             double pause = settings.firstPause().toMillis();
@@ -262,14 +262,14 @@ public final class DockerImages {
                     return pull(pullKey);
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
-                            || !PullErrors.mayPass(failure)
+                            || !PullErrors.isRetryable(failure)
                             || (PullErrors.isUnreachable(failure) && pullKey.hasCopy())) {
                         throw failure;
                     }
                     log.atWarn()
                             .addKeyValue("image", pullKey.image())
                             .addKeyValue("attempt", attempt)
-                            .addKeyValue("error", PullErrors.words(failure))
+                            .addKeyValue("error", PullErrors.errorText(failure))
                             .log("pull failed, trying again");
                 }
                 double jitter = 1 + JITTER * ThreadLocalRandom.current().nextDouble();
@@ -281,7 +281,7 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pull(Flight pullKey) throws IOException, InterruptedException {
+    private @Nullable String pull(PullKey pullKey) throws IOException, InterruptedException {
         ImageName name = ImageName.of(pullKey.image());
         InspectImageResponse before = inspect(pullKey.image());
         log.atInfo().addKeyValue("image", pullKey.image()).log("pull begins");
@@ -291,7 +291,7 @@ public final class DockerImages {
             String server = login.server();
             AuthConfig auth = new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
             command.withAuthConfig(
-                    login.username().equals(EngineAuth.TOKEN_USER)
+                    login.username().equals(ContainerEngineAuth.TOKEN_USER)
                             ? auth.withIdentityToken(login.password())
                             : auth.withUsername(login.username()).withPassword(login.password()));
         }
@@ -302,14 +302,14 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String remember(Flight pullKey, @Nullable InspectImageResponse before, PullProgress progress)
+    private @Nullable String remember(PullKey pullKey, @Nullable InspectImageResponse before, PullProgress progress)
             throws IOException {
         String image = pullKey.image();
         InspectImageResponse now = inspect(image);
         if (now == null) {
             throw new IOException("the image was pulled, but the engine does not have it");
         }
-        memory.granted(new ImageMemory.Grant(
+        memory.granted(new PulledImages.Grant(
                 id(now), ImageName.of(image).from(), pullKey.access().reader()));
         boolean isNew = before == null || !id(now).equals(id(before));
         memory.pulled(id(now), image, isNew, System.currentTimeMillis());

@@ -49,7 +49,7 @@ record ImageAccess(String reader, Set<String> nodes) {
      *
      * @param names the copy's tags and digests
      */
-    Use useOf(String reference, List<String> names, List<ImageMemory.Grant> grants) {
+    Use useOf(String reference, List<String> names, List<PulledImages.Grant> grants) {
         ImageName asked = ImageName.of(reference);
         List<ImageName> known = names.stream().map(ImageName::of).toList();
         boolean byName = known.stream().anyMatch(name -> isSame(asked, name));
@@ -59,7 +59,7 @@ record ImageAccess(String reader, Set<String> nodes) {
         Stream<String> repositories = byName
                 ? Stream.of(asked.from())
                 : Stream.concat(
-                        known.stream().map(ImageName::from), grants.stream().map(ImageMemory.Grant::repository));
+                        known.stream().map(ImageName::from), grants.stream().map(PulledImages.Grant::repository));
         return repositories
                 .map(each -> useOfRepository(each, grants))
                 .max(Comparator.naturalOrder())
@@ -78,10 +78,10 @@ record ImageAccess(String reader, Set<String> nodes) {
                 && asked.registry().equals(ImageName.DOCKER_HUB);
     }
 
-    private Use useOfRepository(String repository, List<ImageMemory.Grant> grants) {
+    private Use useOfRepository(String repository, List<PulledImages.Grant> grants) {
         List<String> readers = grants.stream()
                 .filter(grant -> grant.repository().equals(repository))
-                .map(ImageMemory.Grant::reader)
+                .map(PulledImages.Grant::reader)
                 .toList();
         if (readers.contains(NODE_LOGIN)
                 || nodes.contains(ImageName.of(repository).registry())) {

@@ -18,9 +18,9 @@ public final class ImageCleaner {
 
     private final DockerClient client;
     private final ImageSettings.Cleanup settings;
-    private final ImageMemory memory;
+    private final PulledImages memory;
 
-    public ImageCleaner(DockerClient client, ImageSettings.Cleanup settings, ImageMemory memory) {
+    public ImageCleaner(DockerClient client, ImageSettings.Cleanup settings, PulledImages memory) {
         this.client = client;
         this.settings = settings;
         this.memory = memory;
@@ -39,7 +39,7 @@ public final class ImageCleaner {
         Set<ImageName> needed = names(wanted.get());
         needed.addAll(names(settings.kept()));
         int removed = 0;
-        for (ImageMemory.Entry one : memory.ours()) {
+        for (PulledImages.Entry one : memory.ours()) {
             boolean isNeeded =
                     inUse.contains(one.id()) || names(one.names()).stream().anyMatch(needed::contains);
             boolean isOld =
@@ -58,7 +58,7 @@ public final class ImageCleaner {
         return names;
     }
 
-    private boolean remove(ImageMemory.Entry image) {
+    private boolean remove(PulledImages.Entry image) {
         // Removes it by its names, so that an image with a further tag stays.
         List<String> references = image.names().isEmpty() ? List.of(image.id()) : image.names();
         for (String reference : references) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ImageSettings(
         @Nullable Path memory,
-        EngineAuth auth,
+        ContainerEngineAuth auth,
         Duration inactivity,
         Duration limit,
         int parallel,
@@ -34,7 +34,7 @@ public record ImageSettings(
     /** Without mirrors. */
     public ImageSettings(
             @Nullable Path memory,
-            EngineAuth auth,
+            ContainerEngineAuth auth,
             Duration inactivity,
             Duration limit,
             int parallel,
@@ -58,21 +58,21 @@ public record ImageSettings(
         }
 
         /** As with Amazon's agent. */
-        public static Cleanup usual() {
+        public static Cleanup defaults() {
             return new Cleanup(Duration.ofMinutes(30), Duration.ofHours(1), 5, List.of());
         }
     }
 
     /** As with Amazon's agent. */
-    public static ImageSettings usual() {
+    public static ImageSettings defaults() {
         return new ImageSettings(
                 null,
-                EngineAuth.NONE,
+                ContainerEngineAuth.NONE,
                 Duration.ofMinutes(1),
                 Duration.ofHours(2),
                 4,
                 5,
                 Duration.ofMillis(1100),
-                Cleanup.usual());
+                Cleanup.defaults());
     }
 }

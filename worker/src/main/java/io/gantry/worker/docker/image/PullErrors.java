@@ -36,12 +36,12 @@ public final class PullErrors {
 
     /** Whether another login might help. */
     static boolean isDenied(Exception failure) {
-        return DENIED.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+        return DENIED.matcher(errorText(failure).toLowerCase(Locale.ROOT)).find();
     }
 
     /** Whether the registry gave no answer at all. */
     static boolean isUnreachable(Exception failure) {
-        return UNREACHABLE.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+        return UNREACHABLE.matcher(errorText(failure).toLowerCase(Locale.ROOT)).find();
     }
 
     /** Whether the registry is down, as opposed to having rejected the pull. */
@@ -49,11 +49,11 @@ public final class PullErrors {
         return !isDenied(failure)
                 && (isUnreachable(failure)
                         || UNAVAILABLE
-                                .matcher(words(failure).toLowerCase(Locale.ROOT))
+                                .matcher(errorText(failure).toLowerCase(Locale.ROOT))
                                 .find());
     }
 
-    static boolean mayPass(Exception failure) {
+    static boolean isRetryable(Exception failure) {
         if (failure instanceof NamedFailureException) {
             // Timeouts, after which a retry may succeed.
             return true;
@@ -64,11 +64,11 @@ public final class PullErrors {
                 && refused.getHttpStatus() != TOO_MANY) {
             return false;
         }
-        return !FINAL.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+        return !FINAL.matcher(errorText(failure).toLowerCase(Locale.ROOT)).find();
     }
 
     /** The engine's message without the wrapping of HTTP and JSON. */
-    public static String words(Exception failure) {
+    public static String errorText(Exception failure) {
         String text = String.valueOf(failure.getMessage());
         if (failure instanceof DockerException) {
             return "Error response from daemon: " + message(PREFIX.matcher(text).replaceFirst(""));

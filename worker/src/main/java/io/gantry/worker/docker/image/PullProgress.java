@@ -26,11 +26,11 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     private final long beganNanos = System.nanoTime();
     private final Map<String, Layer> layers = new ConcurrentHashMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile long newsNanos = beganNanos;
+    private volatile long lastProgressNanos = beganNanos;
     private volatile @Nullable String digest;
     private volatile boolean finished;
     private volatile @Nullable String error;
-    private volatile @Nullable Throwable cut;
+    private volatile @Nullable Throwable streamFailure;
 
     PullProgress(String image) {
         this.image = image;
@@ -40,7 +40,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
 
     @Override
     public void onNext(PullResponseItem item) {
-        newsNanos = System.nanoTime();
+        lastProgressNanos = System.nanoTime();
         var problem = item.getErrorDetail();
         if (problem != null && problem.getMessage() != null) {
             error = problem.getMessage();
@@ -70,7 +70,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
 
     @Override
     public void onError(Throwable failure) {
-        cut = failure;
+        streamFailure = failure;
         ended.countDown();
     }
 
@@ -98,7 +98,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
         long loggedNanos = beganNanos;
         while (true) {
             long now = System.nanoTime();
-            long silent = inactivity.toNanos() - (now - newsNanos);
+            long silent = inactivity.toNanos() - (now - lastProgressNanos);
             long left = limit.toNanos() - (now - beganNanos);
             if (left <= 0) {
                 throw new NamedFailureException(
@@ -115,18 +115,18 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
             }
             if (System.nanoTime() - loggedNanos >= LOG_INTERVAL_NANOS) {
                 loggedNanos = System.nanoTime();
-                logHowFar();
+                logProgress();
             }
         }
-        judge();
+        requireSuccess();
     }
 
-    private void judge() throws IOException {
+    private void requireSuccess() throws IOException {
         String reported = error;
         if (reported != null) {
             throw new IOException(reported);
         }
-        switch (cut) {
+        switch (streamFailure) {
             case null -> {
                 if (!finished) {
                     throw new IOException("the engine ended the pull without a word");
@@ -138,7 +138,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
         }
     }
 
-    private void logHowFar() {
+    private void logProgress() {
         long bytes = downloadedBytes();
         long of = layers.values().stream().mapToLong(Layer::ofBytes).sum();
         log.atInfo()

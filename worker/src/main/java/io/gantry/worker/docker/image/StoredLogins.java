@@ -73,7 +73,7 @@ final class StoredLogins {
                 .path(server)
                 .asString(config.path("credsStore").asString(""));
         RegistryLogin login = helper.isEmpty() ? null : ask("docker-credential-" + helper, server);
-        return login == null ? EngineAuth.stored(config.path("auths")).of(image) : login;
+        return login == null ? ContainerEngineAuth.stored(config.path("auths")).of(image) : login;
     }
 
     private @Nullable RegistryLogin ask(String helper, String server) throws IOException, InterruptedException {

@@ -1,8 +1,8 @@
 package io.gantry.worker.docker.output;
 
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

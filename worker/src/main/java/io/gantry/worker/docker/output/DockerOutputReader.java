@@ -3,11 +3,11 @@ package io.gantry.worker.docker.output;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
+import io.gantry.worker.docker.connection.ContainerEngineKind;
+import io.gantry.worker.docker.connection.ContainerEngineSocket;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.EngineKind;
-import io.gantry.worker.docker.connection.EngineSocket;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -56,7 +56,8 @@ final class DockerOutputReader implements OutputReader {
         this.runtimeId = runtimeId;
         // A follower of such an engine reads the start of a rotated file twice.
         records = new DockerLogRecords(
-                from, EngineKind.isBeforeDocker23(client.versionCmd().exec().getVersion()));
+                from,
+                ContainerEngineKind.isBeforeDocker23(client.versionCmd().exec().getVersion()));
         long earliestNanos =
                 from.values().stream().mapToLong(Position::mark).min().orElse(0);
         long sinceSeconds = TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS;
@@ -152,7 +153,7 @@ final class DockerOutputReader implements OutputReader {
     private @Nullable String read(InspectContainerResponse container, String range)
             throws IOException, InterruptedException {
         String path = "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&%s".formatted(runtimeId, range);
-        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
+        try (ContainerEngineSocket socket = ContainerEngineSocket.get(DockerConnection.settings(), path)) {
             return Boolean.TRUE.equals(container.getConfig().getTty())
                     ? readLines(socket.output())
                     : LogFrames.read(socket.output(), container, this::enqueue);

@@ -9,12 +9,12 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.StreamType;
+import io.gantry.worker.docker.connection.ContainerEngineSocket;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.docker.connection.EngineSocket;
 import io.gantry.worker.runtime.ContainerStreams;
-import io.gantry.worker.runtime.OtherEnd;
-import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.runtime.StreamPeer;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +59,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     @Override
-    public void logs(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException {
+    public void logs(String runtimeId, LogsRequest request, StreamPeer other) throws IOException, InterruptedException {
         InspectContainerResponse container;
         try {
             container = client.inspectContainerCmd(runtimeId).exec();
@@ -75,7 +75,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     /** Joins the parts of long lines, each of which has a timestamp. */
-    private static void copyLines(InspectContainerResponse container, LogsAsk request, OtherEnd other)
+    private static void copyLines(InspectContainerResponse container, LogsRequest request, StreamPeer other)
             throws IOException, InterruptedException {
         String path = "/containers/%s/logs?stdout=1&stderr=1&timestamps=1&follow=%b&tail=%s&since=%s"
                 .formatted(
@@ -93,7 +93,7 @@ public final class DockerStreams implements ContainerStreams {
                     record.substring(stamped ? 0 : LogFrames.TIMESTAMP_BYTES).getBytes(StandardCharsets.ISO_8859_1);
             other.write(output, bytes, bytes.length);
         };
-        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
+        try (ContainerEngineSocket socket = ContainerEngineSocket.get(DockerConnection.settings(), path)) {
             other.onLeft(() -> closeQuietly(socket));
             String error = LogFrames.read(socket.output(), container, sink);
             if (error != null) {
@@ -106,7 +106,8 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    private void copyLog(String runtimeId, LogsAsk request, OtherEnd other) throws IOException, InterruptedException {
+    private void copyLog(String runtimeId, LogsRequest request, StreamPeer other)
+            throws IOException, InterruptedException {
         LogContainerCmd command = client.logContainerCmd(runtimeId)
                 .withStdOut(true)
                 .withStdErr(true)
@@ -152,15 +153,15 @@ public final class DockerStreams implements ContainerStreams {
         String text = String.valueOf(failure.getMessage());
         return failure instanceof NotFoundException
                 ? new IOException("The container has been removed from the machine.", failure)
-                : new IOException(EngineSocket.message(text, text), failure);
+                : new IOException(ContainerEngineSocket.message(text, text), failure);
     }
 
     /** Waits for the other end with each part, and so does the engine. */
     private static final class Copy extends ResultCallback.Adapter<Frame> {
-        private final OtherEnd other;
+        private final StreamPeer other;
         private volatile @Nullable RuntimeException failure;
 
-        private Copy(OtherEnd other) {
+        private Copy(StreamPeer other) {
             this.other = other;
         }
 
@@ -187,7 +188,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     @Override
-    public int exec(String runtimeId, ExecAsk request, OtherEnd other) throws IOException, InterruptedException {
+    public int exec(String runtimeId, ExecRequest request, StreamPeer other) throws IOException, InterruptedException {
         String execId;
         try {
             execId = client.execCreateCmd(runtimeId)
@@ -201,7 +202,8 @@ public final class DockerStreams implements ContainerStreams {
         } catch (DockerException refused) {
             throw refused(refused);
         }
-        try (EngineSocket socket = EngineSocket.start(DockerConnection.settings(), execId, request.tty())) {
+        try (ContainerEngineSocket socket =
+                ContainerEngineSocket.start(DockerConnection.settings(), execId, request.tty())) {
             if (request.tty()) {
                 resize(execId, request.columns(), request.rows());
                 other.onResize((columns, rows) -> resize(execId, columns, rows));
@@ -226,7 +228,7 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    private static void type(OtherEnd other, EngineSocket socket) {
+    private static void type(StreamPeer other, ContainerEngineSocket socket) {
         byte[] part = new byte[PART_BYTES];
         InputStream input = other.input();
         try {
@@ -242,7 +244,7 @@ public final class DockerStreams implements ContainerStreams {
     }
 
     /** A terminal's output comes as it is, other output in frames. */
-    private static void copy(InputStream from, boolean tty, OtherEnd other) throws IOException {
+    private static void copy(InputStream from, boolean tty, StreamPeer other) throws IOException {
         byte[] part = new byte[PART_BYTES];
         if (tty) {
             int length = from.read(part);
@@ -284,7 +286,7 @@ public final class DockerStreams implements ContainerStreams {
         }
     }
 
-    private void leave(String execId, String containerId, EngineSocket socket) {
+    private void leave(String execId, String containerId, ContainerEngineSocket socket) {
         hangUp(execId, containerId);
         socket.close();
     }
@@ -308,7 +310,7 @@ public final class DockerStreams implements ContainerStreams {
         try {
             Long pid = processOf(execId);
             if (pid != null) {
-                HangUp.process(pid, containerId);
+                ExecTerminator.terminate(pid, containerId);
             }
         } catch (DockerException | IOException failure) {
             log.atWarn().addKeyValue("error", failure.getMessage()).log("a command may run on");

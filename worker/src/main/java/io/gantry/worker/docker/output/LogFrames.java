@@ -3,7 +3,7 @@ package io.gantry.worker.docker.output;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
-import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -31,7 +31,7 @@ public final class DockerStats {
     }
 
     /** Remembers the first process of a container that runs. */
-    public void know(InspectContainerResponse container) {
+    public void recordPid(InspectContainerResponse container) {
         var state = container.getState();
         Long pid = state == null ? null : state.getPidLong();
         if (pid != null && pid > 0) {

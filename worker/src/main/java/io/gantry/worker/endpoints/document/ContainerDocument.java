@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Renders a container's task metadata, with the fields in the order of Amazon's agent. */
 public final class ContainerDocument {
-    private static final int LEAST_SHARES = 2;
+    private static final int MIN_SHARES = 2;
     private final String cluster;
 
     public ContainerDocument(String cluster) {
@@ -69,7 +69,7 @@ public final class ContainerDocument {
             node.put("ExitCode", exit.code());
         }
         node.putObject("Limits")
-                .put("CPU", Math.max(LEAST_SHARES, spec.cpu() == null ? 0 : spec.cpu()))
+                .put("CPU", Math.max(MIN_SHARES, spec.cpu() == null ? 0 : spec.cpu()))
                 .put("Memory", spec.memory() == null ? 0 : spec.memory());
         times(node, facts);
         if (exit != null) {

@@ -26,17 +26,17 @@ import org.slf4j.LoggerFactory;
 public final class HttpFront {
     private static final Logger log = LoggerFactory.getLogger(HttpFront.class);
     private static final int TIMEOUT_SECONDS = 5;
-    private static final int LARGEST_BODY = 64 << 10;
+    private static final int MAX_BODY_BYTES = 64 << 10;
     private static final int MAX_HEAD_BYTES = 16 << 10;
 
     /** Proves that another worker of this machine passes a request on. */
     public static final String FORWARDED = "x-gantry-forwarded";
 
     /** In the answer to such a request: the id in it is unknown here. */
-    public static final String STRANGER = "x-gantry-stranger";
+    public static final String UNKNOWN_ID = "x-gantry-stranger";
 
     /** Where workers of one machine ask who serves an address. No task's requests may limit it. */
-    public static final String WHO = "/gantry/worker";
+    public static final String IDENTITY_PATH = "/gantry/worker";
 
     private final Vertx vertx;
     private final Function<Request, Reply> answer;
@@ -100,7 +100,7 @@ public final class HttpFront {
         String client = request.remoteAddress().hostAddress();
         boolean forwarded = token.equals(request.getHeader(FORWARDED));
         if (limit != null
-                && !WHO.equals(request.path())
+                && !IDENTITY_PATH.equals(request.path())
                 && !limit.admits(request.connection(), complete(request, client, "", forwarded))) {
             send(request, Reply.text(429, RateLimit.REFUSAL), false);
             return;
@@ -111,7 +111,7 @@ public final class HttpFront {
                 _ -> request.connection().close());
         StringBuilder body = new StringBuilder();
         request.handler(part -> {
-            if (body.length() + part.length() > LARGEST_BODY) {
+            if (body.length() + part.length() > MAX_BODY_BYTES) {
                 request.connection().close();
             } else {
                 body.append(part);
@@ -179,8 +179,8 @@ public final class HttpFront {
                             "X-Rate-Limit-Request-Remote-Addr",
                             request.remoteAddress().toString());
         }
-        if (forwarded && reply.stranger()) {
-            response.putHeader(STRANGER, "true");
+        if (forwarded && reply.unknownId()) {
+            response.putHeader(UNKNOWN_ID, "true");
         }
         response.end(reply.body());
     }

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param unknownId whether the id in the request is not one of this worker's
  */
-public record Reply(int status, String contentType, String body, boolean stranger) {
+public record Reply(int status, String contentType, String body, boolean unknownId) {
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -30,7 +30,7 @@ public record Reply(int status, String contentType, String body, boolean strange
         return text(404, "404 page not found\n");
     }
 
-    public Reply fromStranger() {
+    public Reply withUnknownId() {
         return new Reply(status, contentType, body, true);
     }
 }

@@ -19,7 +19,7 @@ final class DockerConnectionTest {
     Path directory;
 
     private String locate() {
-        List<Path> sockets = UsualEngine.sockets(Map.of("XDG_RUNTIME_DIR", directory.toString())).stream()
+        List<Path> sockets = ContainerEngineDetector.sockets(Map.of("XDG_RUNTIME_DIR", directory.toString())).stream()
                 .filter(socket -> socket.startsWith(directory))
                 .toList();
         var builder = new DefaultDockerClientConfig.Builder().withDockerConfig(directory.toString());

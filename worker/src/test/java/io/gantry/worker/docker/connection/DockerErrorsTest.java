@@ -19,7 +19,7 @@ final class DockerErrorsTest {
         assertThat(DockerErrors.text(Stage.START, taken))
                 .isEqualTo("CannotStartContainerError: Error response from daemon: Bind for 0.0.0.0:80"
                         + " failed: port is already allocated");
-        assertThat(DockerErrors.saysPortTaken(taken)).isTrue();
+        assertThat(DockerErrors.isPortConflict(taken)).isTrue();
         assertThat(DockerErrors.text(Stage.CREATE, new ConflictException("plain")))
                 .isEqualTo("CannotCreateContainerError: Error response from daemon: plain");
     }

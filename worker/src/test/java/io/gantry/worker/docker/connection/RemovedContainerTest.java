@@ -31,9 +31,9 @@ final class RemovedContainerTest {
     }
 
     private static void assertStatus500Throws(String body, Class<?> expected) throws IOException {
-        try (var engine = new FakeEngine();
+        try (var engine = new FakeContainerEngine();
                 var client = engine.client(Duration.ofSeconds(30))) {
-            var response = FakeEngine.text(500, body);
+            var response = FakeContainerEngine.text(500, body);
             engine.on("GET /containers/c1/json", response)
                     .on("POST /containers/c1/kill", response)
                     .on("DELETE /containers/c1", response);

@@ -77,7 +77,7 @@ final class DockerImagesTest {
     private ImageSettings settings(int attempts, Duration inactivity) {
         return new ImageSettings(
                 directory.resolve("images.json"),
-                EngineAuth.NONE,
+                ContainerEngineAuth.NONE,
                 inactivity,
                 Duration.ofMinutes(2),
                 4,
@@ -91,7 +91,7 @@ final class DockerImagesTest {
     }
 
     private static DockerImages images(DockerClient client, PullBehavior behavior, ImageSettings settings) {
-        return new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
+        return new DockerImages(client, behavior, settings, new PulledImages(settings.memory()));
     }
 
     private DockerImages images(PullBehavior behavior, ImageSettings settings) {
@@ -154,13 +154,13 @@ final class DockerImagesTest {
         // What is here, but was not pulled by this worker, is pulled.
         ImageSettings stranger = new ImageSettings(
                 directory.resolve("others.json"),
-                EngineAuth.NONE,
+                ContainerEngineAuth.NONE,
                 Duration.ofMinutes(1),
                 Duration.ofMinutes(1),
                 1,
                 1,
                 Duration.ofMillis(1),
-                ImageSettings.Cleanup.usual());
+                ImageSettings.Cleanup.defaults());
         images(PullBehavior.ONCE, stranger).provide(image, NO_LOGIN, SHARED);
         assertThat(registry().manifestsAsked()).isGreaterThan(asked);
     }
@@ -217,8 +217,8 @@ final class DockerImagesTest {
     void theOperatorsLoginsCountWhereTheTaskBringsNone() throws Exception {
         String digest = registry().put("secret", "1", content);
         registry().require("joe", "hush");
-        EngineAuth auth = EngineAuth.of(
-                EngineAuth.Type.DOCKER,
+        ContainerEngineAuth auth = ContainerEngineAuth.of(
+                ContainerEngineAuth.Type.DOCKER,
                 "{\"http://%s\":{\"username\":\"joe\",\"password\":\"hush\"}}"
                         .formatted(registry().host()));
         ImageSettings usual = settings(1, Duration.ofMinutes(1));
@@ -261,14 +261,14 @@ final class DockerImagesTest {
         registry().put("wanted", "1", content + "w");
         registry().put("unused", "1", content + "u");
         registry().put("operator", "1", content + "o");
-        ImageMemory memory = new ImageMemory(directory.resolve("images.json"));
+        PulledImages memory = new PulledImages(directory.resolve("images.json"));
         ImageSettings settings = settings(1, Duration.ofMinutes(1));
         String operators = image("operator:1");
         images(
                         PullBehavior.DEFAULT,
                         new ImageSettings(
                                 null,
-                                EngineAuth.NONE,
+                                ContainerEngineAuth.NONE,
                                 settings.inactivity(),
                                 settings.limit(),
                                 1,
@@ -284,7 +284,7 @@ final class DockerImagesTest {
         CreateContainerResponse container =
                 client.createContainerCmd(host + "/used:1").withCmd("/content").exec();
         try {
-            ImageMemory later = new ImageMemory(directory.resolve("images.json"));
+            PulledImages later = new PulledImages(directory.resolve("images.json"));
             new ImageCleaner(client, settings.cleanup(), later)
                     .clean(() -> List.of(host + "/wanted:1"), System.currentTimeMillis() + 1);
             assertThat(isHere(host + "/unused:1")).isFalse();
@@ -299,7 +299,7 @@ final class DockerImagesTest {
     @Test
     void anImageThatANewerOneReplacedIsRemovedToo() throws Exception {
         registry().put("app", "1", content);
-        ImageMemory memory = new ImageMemory(null);
+        PulledImages memory = new PulledImages(null);
         ImageSettings settings = settings(1, Duration.ofMinutes(1));
         DockerImages pulls = new DockerImages(client, PullBehavior.DEFAULT, settings, memory);
         String image = image("app:1");

@@ -11,7 +11,7 @@ import io.gantry.common.model.ImageFallback;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
-import io.gantry.worker.docker.connection.FakeEngine;
+import io.gantry.worker.docker.connection.FakeContainerEngine;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ImageSource;
 import io.gantry.worker.runtime.RegistryLogin;
@@ -42,13 +42,13 @@ final class ImageAccessTest {
     Path directory;
 
     @AutoClose
-    private final FakeEngine engine = new FakeEngine();
+    private final FakeContainerEngine engine = new FakeContainerEngine();
 
     @AutoClose
     private final DockerClient client = engine.client(Duration.ofSeconds(30));
 
     private PullBehavior behavior = PullBehavior.DEFAULT;
-    private EngineAuth auth = EngineAuth.NONE;
+    private ContainerEngineAuth auth = ContainerEngineAuth.NONE;
     private List<ImageSource> authorized = List.of();
     private boolean mayReadLogin = true;
     private String launchType = "EC2";
@@ -89,12 +89,12 @@ final class ImageAccessTest {
     private void cache(String repository, List<String> references) {
         String copy = """
     {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}""".formatted(ID, repository, repository + DIGEST);
-        references.forEach(each -> engine.on("GET /images/" + each + "/json", FakeEngine.text(200, copy)));
-        engine.on(PULL, FakeEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
+        references.forEach(each -> engine.on("GET /images/" + each + "/json", FakeContainerEngine.text(200, copy)));
+        engine.on(PULL, FakeContainerEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
     }
 
     private void failPulls(String error) {
-        engine.on(PULL, FakeEngine.text(500, "{\"message\":\"" + error + "\"}"));
+        engine.on(PULL, FakeContainerEngine.text(500, "{\"message\":\"" + error + "\"}"));
     }
 
     /** Each pull is that of a worker that has just restarted. */
@@ -107,7 +107,7 @@ final class ImageAccessTest {
                 1,
                 1,
                 Duration.ofMillis(1),
-                ImageSettings.Cleanup.usual());
+                ImageSettings.Cleanup.defaults());
         AcsContainer container = AcsContainer.of("web", image)
                 .registryAuthentication(
                         secret == null
@@ -119,7 +119,7 @@ final class ImageAccessTest {
                 .launchType(launchType)
                 .containers(List.of(container))
                 .build();
-        var images = new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
+        var images = new DockerImages(client, behavior, settings, new PulledImages(settings.memory()));
         return new ContainerImages(images, new Needs(), mirrors)
                 .pull(new AgentAction.Pull(new ContainerKey(task.arn(), "web"), task, container));
     }
@@ -187,11 +187,11 @@ final class ImageAccessTest {
         failPulls("unauthorized");
         String logins = """
     {"localhost:8700": {"username": "AWS", "password": "%s"}}""";
-        auth = EngineAuth.of(EngineAuth.Type.DOCKER, logins.formatted("eyJjYWxsZXIiOnt9fQ.c2ln"));
+        auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, logins.formatted("eyJjYWxsZXIiOnt9fQ.c2ln"));
         assertDenied("localhost:8700/app:1", "1", "login");
         assertThat(engine.count(PULL)).isOne();
 
-        auth = EngineAuth.of(EngineAuth.Type.DOCKER, logins.formatted("of another registry"));
+        auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, logins.formatted("of another registry"));
         assertDenied("localhost:8700/app:1", "1", "login");
         assertThat(engine.count(PULL)).isEqualTo(3);
     }
@@ -200,7 +200,7 @@ final class ImageAccessTest {
     void aFileWithoutGrantsOpens() throws IOException {
         Path file = Files.writeString(directory.resolve("old.json"), """
     {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}""");
-        assertThat(new ImageMemory(file).knows("app:1")).isTrue();
+        assertThat(new PulledImages(file).knows("app:1")).isTrue();
     }
 
     @ParameterizedTest
@@ -210,7 +210,7 @@ final class ImageAccessTest {
         launchType = "FARGATE";
         cache("team/app", List.of(PRIVATE));
         pull(PRIVATE, "1", null);
-        engine.on(PULL, FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        engine.on(PULL, FakeContainerEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
         var moved = pull(PRIVATE, "1", null);
         assertThat(moved.imageDigest()).isEqualTo("sha256:moved");
         assertThat(moved.fallback()).isNull();
@@ -259,16 +259,16 @@ final class ImageAccessTest {
         cache(NODE + "/app", List.of(image, "live.test/app:1"));
         var login = new RegistryLogin("AWS", "token", null);
         authorized = List.of(new ImageSource(image, login), new ImageSource("live.test/app:1", login));
-        var live = new AtomicReference<>(FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        var live = new AtomicReference<>(FakeContainerEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
         engine.on(
                 PULL,
                 exchange -> (exchange.getRequestURI().getQuery().contains("live.test")
                                 ? live.get()
-                                : FakeEngine.text(500, DOWN))
+                                : FakeContainerEngine.text(500, DOWN))
                         .to(exchange));
 
         assertThat(pull(image, "1", null).imageDigest()).isEqualTo("sha256:moved");
-        live.set(FakeEngine.text(500, "denied"));
+        live.set(FakeContainerEngine.text(500, "denied"));
         assertDenied(image, "1", null);
     }
 

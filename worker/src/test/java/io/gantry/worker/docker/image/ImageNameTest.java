@@ -51,7 +51,7 @@ final class ImageNameTest {
 
     @Test
     void theLongestKeyDecidesWhoLogsIn() {
-        EngineAuth auth = EngineAuth.of(EngineAuth.Type.DOCKER, """
+        ContainerEngineAuth auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, """
                         {"https://reg.example.com": {"username": "all", "password": "hush1"},
                          "reg.example.com/team": {"username": "team", "password": "hush2"},
                          "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
@@ -74,66 +74,70 @@ final class ImageNameTest {
     @Test
     void theOldFormIsReadAndMistakesAreToldWithoutTheData() {
         String login = Base64.getEncoder().encodeToString("joe:a:b".getBytes(StandardCharsets.UTF_8));
-        EngineAuth auth = EngineAuth.of(
-                EngineAuth.Type.DOCKERCFG, "{\"reg:5000\":{\"auth\":\"%s\",\"email\":\"\"}}".formatted(login));
+        ContainerEngineAuth auth = ContainerEngineAuth.of(
+                ContainerEngineAuth.Type.DOCKERCFG, "{\"reg:5000\":{\"auth\":\"%s\",\"email\":\"\"}}".formatted(login));
 
         assertThat(auth.of(ImageName.of("reg:5000/x"))).isEqualTo(new RegistryLogin("joe", "a:b", null));
-        assertThatThrownBy(() -> EngineAuth.of(EngineAuth.Type.DOCKERCFG, "{\"r\":{\"auth\":\"hush\"}}"))
+        assertThatThrownBy(
+                        () -> ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKERCFG, "{\"r\":{\"auth\":\"hush\"}}"))
                 .hasMessage("has no proper login for the registry r");
-        assertThatThrownBy(() -> EngineAuth.of(EngineAuth.Type.DOCKER, "hush")).hasMessage("is not JSON");
+        assertThatThrownBy(() -> ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, "hush"))
+                .hasMessage("is not JSON");
     }
 
     @Test
     void pullsAreRememberedOverRestarts(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("images.json");
-        ImageMemory first = new ImageMemory(file);
+        PulledImages first = new PulledImages(file);
         first.pulled("id1", "app:1", true, 10);
         first.pulled("id2", "base:1", false, 20);
         first.pulled("id3", "app:1", true, 30);
-        ImageMemory second = new ImageMemory(file);
+        PulledImages second = new PulledImages(file);
 
         assertThat(second.knows("app:1")).isTrue();
         assertThat(second.knows("base:1")).isTrue();
         assertThat(second.knows("never")).isFalse();
         assertThat(second.ours())
-                .extracting(ImageMemory.Entry::id, ImageMemory.Entry::names)
+                .extracting(PulledImages.Entry::id, PulledImages.Entry::names)
                 .containsExactly(tuple("id1", List.of()), tuple("id3", List.of("app:1")));
         second.used("id1", 40);
-        assertThat(new ImageMemory(file).ours()).extracting("id").containsExactly("id3", "id1");
+        assertThat(new PulledImages(file).ours()).extracting("id").containsExactly("id3", "id1");
 
         Files.writeString(file, "{\"images\":[{}]}");
-        assertThat(new ImageMemory(file).ours()).isEmpty();
+        assertThat(new PulledImages(file).ours()).isEmpty();
         Files.writeString(file, "{\"ima");
-        assertThat(new ImageMemory(file).knows("app:1")).isFalse();
+        assertThat(new PulledImages(file).knows("app:1")).isFalse();
     }
 
     @Test
     void onlyTroubleThatMayPassIsTriedAgain() {
         String denied = "{\"message\":\"pull access denied for x\"}\n";
-        assertThat(PullErrors.words(new NotFoundException(denied)))
+        assertThat(PullErrors.errorText(new NotFoundException(denied)))
                 .isEqualTo("Error response from daemon: pull access denied for x");
-        assertThat(PullErrors.mayPass(new NotFoundException(denied))).isFalse();
+        assertThat(PullErrors.isRetryable(new NotFoundException(denied))).isFalse();
         for (String message : List.of(
                 "Get http://r/v2/: dial tcp 127.0.0.1:1: connect: connection refused",
                 "received unexpected HTTP status: 503 Service Unavailable",
                 "net/http: TLS handshake timeout",
                 "toomanyrequests: slow down",
                 "unexpected EOF")) {
-            assertThat(PullErrors.mayPass(new InternalServerErrorException(message)))
+            assertThat(PullErrors.isRetryable(new InternalServerErrorException(message)))
                     .as(message)
                     .isTrue();
-            assertThat(PullErrors.mayPass(new IOException(message))).as(message).isTrue();
+            assertThat(PullErrors.isRetryable(new IOException(message)))
+                    .as(message)
+                    .isTrue();
         }
         for (String message : List.of(
                 "Get http://r/v2/a: no basic auth credentials",
                 "unauthorized: authentication required",
                 "manifest unknown",
                 "write /var/lib/docker/x: no space left on device")) {
-            assertThat(PullErrors.mayPass(new InternalServerErrorException(message)))
+            assertThat(PullErrors.isRetryable(new InternalServerErrorException(message)))
                     .as(message)
                     .isFalse();
         }
-        assertThat(PullErrors.mayPass(new NamedFailureException("DockerTimeoutError", "late")))
+        assertThat(PullErrors.isRetryable(new NamedFailureException("DockerTimeoutError", "late")))
                 .isTrue();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.DockerClient;
-import io.gantry.worker.docker.connection.FakeEngine;
+import io.gantry.worker.docker.connection.FakeContainerEngine;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -17,7 +17,7 @@ final class UnreachableRegistryTest {
     private static final String NO_ROUTE = "dial tcp 192.0.2.1:443: connect: no route to host";
 
     @AutoClose
-    private final FakeEngine engine = new FakeEngine();
+    private final FakeContainerEngine engine = new FakeContainerEngine();
 
     @AutoClose
     private final DockerClient client = engine.client(Duration.ofSeconds(30));
@@ -26,19 +26,19 @@ final class UnreachableRegistryTest {
 
     private void provide(PullBehavior behavior, boolean cached, String error) throws Exception {
         if (cached) {
-            engine.on("GET /images/app:1/json", FakeEngine.text(200, "{\"Id\":\"sha256:1\"}"));
+            engine.on("GET /images/app:1/json", FakeContainerEngine.text(200, "{\"Id\":\"sha256:1\"}"));
         }
-        engine.on(PULL, FakeEngine.text(500, "{\"message\":\"" + error + "\"}"));
+        engine.on(PULL, FakeContainerEngine.text(500, "{\"message\":\"" + error + "\"}"));
         var settings = new ImageSettings(
                 null,
-                EngineAuth.NONE,
+                ContainerEngineAuth.NONE,
                 Duration.ofMinutes(1),
                 Duration.ofMinutes(1),
                 1,
                 5,
                 Duration.ofMillis(1),
-                ImageSettings.Cleanup.usual());
-        new DockerImages(client, behavior, settings, new ImageMemory(null))
+                ImageSettings.Cleanup.defaults());
+        new DockerImages(client, behavior, settings, new PulledImages(null))
                 .provide("app:1", () -> null, ImageAccess.SHARED);
     }
 

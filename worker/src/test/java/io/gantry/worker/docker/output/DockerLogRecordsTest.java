@@ -1,7 +1,7 @@
 package io.gantry.worker.docker.output;
 
-import static io.gantry.worker.runtime.OtherEnd.Output.STDERR;
-import static io.gantry.worker.runtime.OtherEnd.Output.STDOUT;
+import static io.gantry.worker.runtime.StreamPeer.Output.STDERR;
+import static io.gantry.worker.runtime.StreamPeer.Output.STDOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 

@@ -11,9 +11,9 @@ import io.gantry.common.check.Check;
 import io.gantry.common.time.Await;
 import io.gantry.worker.docker.DockerRuntimeTest;
 import io.gantry.worker.docker.connection.DockerConnection;
-import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
-import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
-import io.gantry.worker.runtime.FakeEnd;
+import io.gantry.worker.runtime.ContainerStreams.ExecRequest;
+import io.gantry.worker.runtime.ContainerStreams.LogsRequest;
+import io.gantry.worker.runtime.FakeStreamPeer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("docker")
 final class DockerStreamsTest {
     private static final String IMAGE = "gantry-test/busybox:1";
-    private static final LogsAsk ALL = new LogsAsk(false, null, null, false);
+    private static final LogsRequest ALL = new LogsRequest(false, null, null, false);
 
     private @Nullable DockerClient client;
     private @Nullable String container;
@@ -87,12 +87,12 @@ final class DockerStreamsTest {
         return id;
     }
 
-    private static ExecAsk shell(String script) {
-        return new ExecAsk(List.of("sh", "-c", script), false, 0, 0);
+    private static ExecRequest shell(String script) {
+        return new ExecRequest(List.of("sh", "-c", script), false, 0, 0);
     }
 
     /** Another thread executes, so that this one can type and leave. */
-    private CompletableFuture<Integer> begin(String id, ExecAsk ask, FakeEnd other) {
+    private CompletableFuture<Integer> begin(String id, ExecRequest ask, FakeStreamPeer other) {
         return CompletableFuture.supplyAsync(
                         () -> {
                             try {
@@ -111,37 +111,37 @@ final class DockerStreamsTest {
     @Test
     void theLogsOfAStoppedContainerAreThere() throws Exception {
         String id = ended("echo one; echo two; echo three; echo oops >&2");
-        var all = new FakeEnd();
+        var all = new FakeStreamPeer();
         streams().logs(id, ALL, all);
         assertThat(all.stdout()).isEqualTo("one\ntwo\nthree\n");
         assertThat(all.stderr()).isEqualTo("oops\n");
 
-        var some = new FakeEnd();
-        streams().logs(id, new LogsAsk(false, 1, null, true), some);
+        var some = new FakeStreamPeer();
+        streams().logs(id, new LogsRequest(false, 1, null, true), some);
         assertThat(some.stdout() + some.stderr()).matches("20\\d\\d-.*T.*Z \\w+\n");
 
-        var none = new FakeEnd();
+        var none = new FakeStreamPeer();
         long later = System.currentTimeMillis() / 1_000 + 60;
-        streams().logs(id, new LogsAsk(false, null, later, false), none);
+        streams().logs(id, new LogsRequest(false, null, later, false), none);
         assertThat(none.stdout()).isEmpty();
     }
 
     @Test
     void followedLogsEndWithTheContainer() throws Exception {
         String id = run("echo begin; busybox sleep 1; echo end");
-        var other = new FakeEnd();
-        streams().logs(id, new LogsAsk(true, null, null, false), other);
+        var other = new FakeStreamPeer();
+        streams().logs(id, new LogsRequest(true, null, null, false), other);
         assertThat(other.stdout()).isEqualTo("begin\nend\n");
     }
 
     @Test
     void whoLeavesNeedNotWaitForMoreLogs() throws Exception {
         String id = run("echo begin; busybox sleep 1000");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         var following = CompletableFuture.runAsync(
                 () -> {
                     try {
-                        streams().logs(id, new LogsAsk(true, null, null, false), other);
+                        streams().logs(id, new LogsRequest(true, null, null, false), other);
                     } catch (IOException | InterruptedException failure) {
                         throw new CompletionException(failure);
                     }
@@ -161,25 +161,25 @@ final class DockerStreamsTest {
                 .getId();
         container = id;
         client().startContainerCmd(id).exec();
-        assertThatThrownBy(() -> streams().logs(id, ALL, new FakeEnd()))
+        assertThatThrownBy(() -> streams().logs(id, ALL, new FakeStreamPeer()))
                 .isInstanceOf(IOException.class)
                 .hasMessageFindingMatch("log(ging)? driver")
                 .hasMessageNotContaining("{");
-        assertThatThrownBy(() -> streams().logs("nonesuch", ALL, new FakeEnd()))
+        assertThatThrownBy(() -> streams().logs("nonesuch", ALL, new FakeStreamPeer()))
                 .hasMessage("The container has been removed from the machine.");
     }
 
     @Test
     void exitCodesAreTheCommands() throws Exception {
         String id = run("busybox sleep 1000");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         assertThat(streams().exec(id, shell("echo out; echo err >&2; exit 7"), other))
                 .isEqualTo(7);
         assertThat(other.stdout()).isEqualTo("out\n");
         assertThat(other.stderr()).isEqualTo("err\n");
-        assertThat(streams().exec(id, shell("true"), new FakeEnd())).isZero();
-        var missing = new FakeEnd();
-        var ask = new ExecAsk(List.of("nonesuch"), false, 0, 0);
+        assertThat(streams().exec(id, shell("true"), new FakeStreamPeer())).isZero();
+        var missing = new FakeStreamPeer();
+        var ask = new ExecRequest(List.of("nonesuch"), false, 0, 0);
         assertThat(streams().exec(id, ask, missing)).isIn(126, 127);
         assertThat(missing.stdout() + missing.stderr()).contains("nonesuch");
     }
@@ -187,7 +187,7 @@ final class DockerStreamsTest {
     @Test
     void aCommandReadsWhatIsTypedToItsEnd() throws Exception {
         String id = run("busybox sleep 1000");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code = begin(id, shell("busybox cat; echo end"), other);
         String line = "0123456789abcdef".repeat(64) + "\n";
         for (int i = 0; i < 500; i++) {
@@ -201,8 +201,8 @@ final class DockerStreamsTest {
     @Test
     void aTerminalHasItsSizeAndGetsAnother() throws Exception {
         String id = run("busybox sleep 1000");
-        var other = new FakeEnd();
-        var ask = new ExecAsk(
+        var other = new FakeStreamPeer();
+        var ask = new ExecRequest(
                 List.of("sh", "-c", "busybox tty; while read line; do busybox stty size; done; exit 4"), true, 100, 30);
         CompletableFuture<Integer> code = begin(id, ask, other);
         other.awaitStdout(text -> text.contains("/dev/pts/"));
@@ -219,7 +219,7 @@ final class DockerStreamsTest {
     @Test
     void aReaderThatDoesNotReadHoldsUpTheCommand() throws Exception {
         String id = run("busybox sleep 1000");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         other.stopReading();
         CompletableFuture<Integer> code =
                 begin(id, shell("busybox dd if=/dev/zero bs=1024 count=65536 2>/dev/null"), other);
@@ -242,7 +242,7 @@ final class DockerStreamsTest {
 
     private void endsWhenItsCallerLeaves(String script) throws Exception {
         String id = run("busybox sleep 1000");
-        var other = new FakeEnd();
+        var other = new FakeStreamPeer();
         CompletableFuture<Integer> code = begin(id, shell(script), other);
         other.awaitStdout("ready\n"::equals);
         other.leave();

@@ -32,7 +32,7 @@ import io.gantry.control.services.ecs.controller.JobLoop;
 import io.gantry.control.services.ecs.controller.ManagedScalingStep;
 import io.gantry.control.services.ecs.controller.ReconnectGrace;
 import io.gantry.control.services.ecs.controller.ServiceLoop;
-import io.gantry.control.services.ecs.controller.SessionPatrol;
+import io.gantry.control.services.ecs.controller.SessionMonitor;
 import io.gantry.control.services.ecs.controller.Webhooks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -107,7 +107,7 @@ public final class EcsModule implements ServiceModule {
         grace.start();
         controllers = new EcsControllers(
                 new ServiceLoop(replica, commands, leader, node.ids(), node.random(), grace::covers),
-                new SessionPatrol(replica, commands, node.live(), clock, loops.patrol()),
+                new SessionMonitor(replica, commands, node.live(), clock, loops.patrol()),
                 new FailureDetector(replica, commands, clock, leader, grace::covers),
                 new HookLoop(replica, commands, leader, settings.webhooks(), settings.hooks(), authorizer),
                 new JobLoop(replica, commands, leader, node.random()));

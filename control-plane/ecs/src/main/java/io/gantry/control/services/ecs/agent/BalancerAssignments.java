@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param undecrypted why certificates were left out, by their ARNs
  */
-record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<String, String> undecrypted) {
+record BalancerAssignments(List<BalancerNode> balancerNodes, List<VpcNetwork> vpcs, Map<String, String> undecrypted) {
 
     /** The rules of a balancer without security groups. */
     private static final List<VpcNetwork.Rule> ALLOW_ALL = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
@@ -60,7 +60,7 @@ record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<
         VpcNetwork vpc = TaskInterfaces.network(state, config.vpcId());
         List<String> groups = row.model().balancer().securityGroups();
         vpcs.add(TunnelKeys.addTo(root, state, vpc).withForeign(NetworkUpdates.isForeign(state, root)));
-        nodes.add(new BalancerNode(
+        balancerNodes.add(new BalancerNode(
                 balancerNode.id(),
                 placement.address(),
                 groups.isEmpty()

@@ -114,7 +114,7 @@ public final class CommandChannels {
 
         /** There is room again for messages to the agent. */
         public void drained() {
-            sessions.timers().run(session::look);
+            sessions.timers().run(session::reconcile);
         }
 
         /** The agent has gone. */

@@ -39,7 +39,7 @@ final class InventoryCheck {
                 .map(candidate ->
                         new TaskIdentifier(candidate.taskArn(), candidate.taskClusterArn(), Status.STOPPED.name()))
                 .toList();
-        owner.tell(new TaskStopVerificationAck(
+        owner.send(new TaskStopVerificationAck(
                 question.messageId(), context.clock().nowMillis(), stops));
     }
 
@@ -56,19 +56,19 @@ final class InventoryCheck {
                 .filter(Objects::nonNull)
                 .forEach(known::add);
         repeatUnlessDone(
-                context.replica().catchUp().thenRun(() -> context.timers().run(() -> giveUpAllBut(known))));
+                context.replica().catchUp().thenRun(() -> context.timers().run(() -> reportMissing(known))));
     }
 
-    private void giveUpAllBut(Set<TaskId> known) {
+    private void reportMissing(Set<TaskId> known) {
         WorkerStates states = owner.states();
-        states.all().forEach(state -> giveUpAllBut(known, state, states.log(context.commands(), state)));
+        states.all().forEach(state -> reportMissing(known, state, states.log(context.commands(), state)));
     }
 
-    private void giveUpAllBut(Set<TaskId> known, ClusterState state, CommandLog log) {
+    private void reportMissing(Set<TaskId> known, ClusterState state, CommandLog log) {
         List<TaskId> missing = state.aliveOn(worker)
                 .filter(task -> task.last() == Status.RUNNING)
                 .map(Task::id)
-                .filter(task -> !known.contains(task) && !delivery.toldToRun(task))
+                .filter(task -> !known.contains(task) && !delivery.sentStart(task))
                 .toList();
         if (!owner.isClosed() && !missing.isEmpty()) {
             repeatUnlessDone(log.submit(new ReconcileWorker(worker, owner.number(), missing)));

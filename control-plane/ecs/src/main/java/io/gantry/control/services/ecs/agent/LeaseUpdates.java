@@ -31,14 +31,14 @@ final class LeaseUpdates {
         this.context = context;
     }
 
-    void touch(TaskId task) {
+    void markDirty(TaskId task) {
         if (started) {
             due.add(task);
         }
     }
 
     /** The next update covers all tasks, as the first of a session does. */
-    void touchAll() {
+    void markAllDirty() {
         started = false;
     }
 
@@ -69,7 +69,7 @@ final class LeaseUpdates {
         }
         leases.stream()
                 .gather(Gatherers.windowFixed(MAX_TASKS_PER_MESSAGE))
-                .forEach(batch -> owner.tell(new GantryTaskLeasesMessage(batch)));
+                .forEach(batch -> owner.send(new GantryTaskLeasesMessage(batch)));
     }
 
     void confirmed(List<TaskLease> leases) {

@@ -42,7 +42,7 @@ final class NetworkUpdates {
     private List<ClusterState> seen = List.of();
     private State seenRoot = State.EMPTY;
     private @Nullable List<VpcNetwork> sent;
-    private List<BalancerNode> sentNodes = List.of();
+    private List<BalancerNode> sentBalancerNodes = List.of();
     private List<ServiceConnectNamespace> sentServiceConnect = List.of();
 
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
@@ -132,14 +132,14 @@ final class NetworkUpdates {
         if (networks.equals(sent)
                 && serviceConnect.equals(sentServiceConnect)
                 && dns.equals(sentDns)
-                && balancers.nodes().equals(sentNodes)) {
+                && balancers.balancerNodes().equals(sentBalancerNodes)) {
             return null;
         }
         sent = networks;
         sentDns = dns;
         sentServiceConnect = serviceConnect;
-        sentNodes = balancers.nodes();
-        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, dns, serviceConnect, root.sequence());
+        sentBalancerNodes = balancers.balancerNodes();
+        return new AcsMessage.GantryNetworkMessage(networks, sentBalancerNodes, dns, serviceConnect, root.sequence());
     }
 
     /** Adds the peers of those networks that are in a region. */

@@ -54,10 +54,10 @@ public final class ObservationBatcher implements Observations {
 
     @Override
     public Observations in(AccountRegion namespace) {
-        return new Elsewhere(this, namespace);
+        return new RegionObservations(this, namespace);
     }
 
-    private record Elsewhere(ObservationBatcher batcher, AccountRegion namespace) implements Observations {
+    private record RegionObservations(ObservationBatcher batcher, AccountRegion namespace) implements Observations {
 
         @Override
         public CompletableFuture<Void> report(Observation observation) {
@@ -100,12 +100,12 @@ public final class ObservationBatcher implements Observations {
         List<Observation> observations =
                 batch.stream().map(Waiting::observation).toList();
         var _ = log.submit(new ObserveTasks(observations)).whenComplete((committed, failure) -> {
-            timers.run(this::landed);
+            timers.run(this::batchCompleted);
             batch.forEach(each -> finish(each.done(), failure));
         });
     }
 
-    private void landed() {
+    private void batchCompleted() {
         inFlight--;
         if (inFlight == 0) {
             flush();

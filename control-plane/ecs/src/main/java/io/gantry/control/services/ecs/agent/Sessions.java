@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** All agents' sessions of this node. Everything but {@link #applied} runs on its {@link Timers}. */
 public final class Sessions implements Replica.Listener {
-    private static final Duration LIVE_BEAT = Duration.ofSeconds(5);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * Sessions that one task of the loop serves. Heartbeats and lease renewals share the loop, and must not wait for a
@@ -43,7 +43,7 @@ public final class Sessions implements Replica.Listener {
     private final SessionContext context;
     private final LiveStore live;
     private final Map<WorkerId, WorkerSession> sessions = new TreeMap<>();
-    private final Queue<DirtyKeys> touched = new ConcurrentLinkedQueue<>();
+    private final Queue<DirtyKeys> dirtyKeys = new ConcurrentLinkedQueue<>();
     private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean allChanged = new AtomicBoolean();
@@ -73,7 +73,7 @@ public final class Sessions implements Replica.Listener {
     /** Starts listening to the state; call once. */
     public void start() {
         context.replica().addListener(this);
-        context.timers().after(LIVE_BEAT, this::beat);
+        context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
     }
 
     /** Adds a service that assigns volumes or jobs to workers; call before agents connect. */
@@ -114,38 +114,38 @@ public final class Sessions implements Replica.Listener {
 
     private void note(DirtyKeys change) {
         if (!change.workers().isEmpty()) {
-            touched.add(change);
+            dirtyKeys.add(change);
             schedule();
         }
     }
 
     @Override
     public void restored(State state) {
-        context.timers().run(() -> sessions.values().forEach(WorkerSession::touchNetworks));
-        context.timers().run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::lookAtAll));
+        context.timers().run(() -> sessions.values().forEach(WorkerSession::invalidateNetworks));
+        context.timers().run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::reconcileAll));
     }
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            context.timers().run(this::lookAtTouched);
+            context.timers().run(this::reconcileDirty);
         }
     }
 
-    private void lookAtTouched() {
+    private void reconcileDirty() {
         scheduled.set(false);
         if (keysChanged.getAndSet(false)) {
-            sessions.values().forEach(WorkerSession::touchNetworks);
+            sessions.values().forEach(WorkerSession::invalidateNetworks);
             allChanged.set(true);
         }
         if (allChanged.getAndSet(false)) {
             due.addAll(sessions.values());
         }
-        for (DirtyKeys change = touched.poll(); change != null; change = touched.poll()) {
+        for (DirtyKeys change = dirtyKeys.poll(); change != null; change = dirtyKeys.poll()) {
             markDue(change);
         }
         try {
             for (int i = 0; i < MAX_SESSIONS_PER_STEP && !due.isEmpty(); i++) {
-                due.removeFirst().look();
+                due.removeFirst().reconcile();
             }
         } finally {
             if (!due.isEmpty()) {
@@ -164,7 +164,7 @@ public final class Sessions implements Replica.Listener {
         change.tasks().forEach((task, worker) -> {
             WorkerSession session = sessions.get(worker);
             if (session != null) {
-                session.touch(task);
+                session.markDirty(task);
                 due.add(session);
             }
         });
@@ -199,7 +199,7 @@ public final class Sessions implements Replica.Listener {
             other.close("the agent has connected again");
         }
         connections = sessions.size();
-        beat(List.of(opened));
+        publishHeartbeats(List.of(opened));
         opened.open();
     }
 
@@ -220,14 +220,14 @@ public final class Sessions implements Replica.Listener {
         var _ = own.commands().submit(new DisconnectWorker(worker, session, silentMillis));
     }
 
-    private void beat() {
-        context.timers().after(LIVE_BEAT, this::beat);
+    private void publishHeartbeats() {
+        context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
         if (!sessions.isEmpty()) {
-            beat(sessions.values());
+            publishHeartbeats(sessions.values());
         }
     }
 
-    private void beat(Collection<WorkerSession> alive) {
+    private void publishHeartbeats(Collection<WorkerSession> alive) {
         long now = context.clock().nowMillis();
         var heartbeats = new HashMap<WorkerId, Heartbeat>();
         alive.forEach(
@@ -236,11 +236,11 @@ public final class Sessions implements Replica.Listener {
     }
 
     /** Sends a message to a worker if its session is here; completes with whether it is. */
-    public CompletableFuture<Boolean> tell(WorkerId worker, AcsMessage message) {
+    public CompletableFuture<Boolean> send(WorkerId worker, AcsMessage message) {
         var sent = new CompletableFuture<Boolean>();
         context.timers().run(() -> {
             WorkerSession session = sessions.get(worker);
-            sent.complete(session != null && session.tell(message));
+            sent.complete(session != null && session.send(message));
         });
         return sent;
     }

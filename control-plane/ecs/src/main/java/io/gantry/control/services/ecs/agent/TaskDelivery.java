@@ -32,7 +32,7 @@ final class TaskDelivery {
     private final SessionContext context;
     private final Outbound agent;
     private final Messages messages;
-    private final Orders orders = new Orders();
+    private final TaskOrderTracker orders = new TaskOrderTracker();
     private final CredentialPushes pushes = new CredentialPushes();
     private final EfsPayloads efs = new EfsPayloads();
 
@@ -46,16 +46,16 @@ final class TaskDelivery {
         this.messages = messages;
     }
 
-    void touch(TaskId task) {
-        orders.touch(task);
+    void markDirty(TaskId task) {
+        orders.markDirty(task);
     }
 
-    void touchAll() {
+    void markAllDirty() {
         complete = false;
     }
 
-    boolean toldToRun(TaskId task) {
-        return orders.toldToRun(task);
+    boolean sentStart(TaskId task) {
+        return orders.sentStart(task);
     }
 
     /** Sends what has changed for the dirty tasks. */
@@ -66,13 +66,13 @@ final class TaskDelivery {
         }
         List<Task> alive = complete ? List.of() : states.alive().toList();
         if (!complete) {
-            orders.touchAll(alive);
+            orders.markAllDirty(alive);
         }
-        order(states, orders.next(states));
+        sendInBatches(states, orders.next(states));
         complete = complete || pushCredentials(states, alive);
     }
 
-    private void order(WorkerStates states, List<Task> changed) {
+    private void sendInBatches(WorkerStates states, List<Task> changed) {
         for (int from = 0; from < changed.size() && !owner.isClosed(); from += TASKS_PER_MESSAGE) {
             if (messages.areUsedUp()) {
                 owner.close("the numbers of this session are used up");

@@ -34,7 +34,7 @@ public final class WorkerSession {
     static final Duration WATCH = Duration.ofSeconds(1);
 
     /** How often all tasks of the worker are reconciled without a change notification, as credentials become due. */
-    static final Duration LOOK = Duration.ofMinutes(5);
+    static final Duration RESYNC_INTERVAL = Duration.ofMinutes(5);
 
     private final WorkerId worker;
     private final long session;
@@ -49,7 +49,7 @@ public final class WorkerSession {
     private final InventoryCheck inventory;
     private final Messages messages;
     private final LeaseUpdates leases;
-    private final NodeReports balancers;
+    private final BalancerNodeReports balancers;
     private final VolumeUpdates volumes;
     private long silentNanos;
     private long watchedNanos;
@@ -68,7 +68,7 @@ public final class WorkerSession {
         this.context = context;
         this.agent = agent;
         this.onClosed = onClosed;
-        this.balancers = new NodeReports(worker, context);
+        this.balancers = new BalancerNodeReports(worker, context);
         this.volumes = new VolumeUpdates(worker, context);
         this.messages = new Messages(worker, session, context);
         this.delivery = new TaskDelivery(this, context, agent, messages);
@@ -90,26 +90,26 @@ public final class WorkerSession {
     }
 
     void open() {
-        hear();
-        beat();
+        resetSilence();
+        sendHeartbeat();
         if (leased()) {
             agent.send(new GantryLeaseMessage(0));
         }
         watch();
-        look();
+        reconcile();
         sendManifest();
-        context.timers().after(LOOK, this::lookRegularly);
+        context.timers().after(RESYNC_INTERVAL, this::resync);
     }
 
-    private void beat() {
+    private void sendHeartbeat() {
         if (closed) {
             return;
         }
-        context.timers().after(HEARTBEAT, this::beat);
+        context.timers().after(HEARTBEAT, this::sendHeartbeat);
         agent.send(messages.heartbeat());
     }
 
-    private void hear() {
+    private void resetSilence() {
         silentNanos = 0;
         watchedNanos = context.clock().nanoTime();
     }
@@ -129,7 +129,7 @@ public final class WorkerSession {
         }
         context.timers().after(WATCH, this::watch);
         if (networks.lacksKeys() || volumes.lacksKeys()) {
-            look();
+            reconcile();
         }
     }
 
@@ -165,33 +165,33 @@ public final class WorkerSession {
         }
     }
 
-    private void lookRegularly() {
+    private void resync() {
         if (!closed) {
-            context.timers().after(LOOK, this::lookRegularly);
-            lookAtAll();
+            context.timers().after(RESYNC_INTERVAL, this::resync);
+            reconcileAll();
         }
     }
 
     /** Marks a task as dirty for the next reconciliation. */
-    void touch(TaskId task) {
-        delivery.touch(task);
-        leases.touch(task);
+    void markDirty(TaskId task) {
+        delivery.markDirty(task);
+        leases.markDirty(task);
     }
 
     /** Marks all tasks as dirty, and reconciles. */
-    void lookAtAll() {
-        delivery.touchAll();
-        leases.touchAll();
-        look();
+    void reconcileAll() {
+        delivery.markAllDirty();
+        leases.markAllDirty();
+        reconcile();
     }
 
     /** The keys of its peers may have changed. */
-    void touchNetworks() {
+    void invalidateNetworks() {
         networks.invalidate();
     }
 
     /** Sends the agent the pending changes to its networks, volumes and dirty tasks. */
-    void look() {
+    void reconcile() {
         if (closed) {
             return;
         }
@@ -244,7 +244,7 @@ public final class WorkerSession {
     }
 
     /** Sends a message that the session does not track; false if the session is closed. */
-    boolean tell(AcsMessage message) {
+    boolean send(AcsMessage message) {
         if (!closed) {
             agent.send(message);
         }
@@ -255,7 +255,7 @@ public final class WorkerSession {
         if (closed) {
             return;
         }
-        hear();
+        resetSilence();
         switch (message) {
             case TaskStopVerificationMessage question -> inventory.verifyStops(question);
             case GantryInventoryMessage report -> inventory.reconcile(report);

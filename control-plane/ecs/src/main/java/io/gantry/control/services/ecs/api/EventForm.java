@@ -4,12 +4,12 @@ import io.gantry.common.wire.Json;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.instance.InstanceView;
 import io.gantry.control.services.ecs.api.task.TaskView;
+import io.gantry.control.services.ecs.core.event.EcsEvent;
+import io.gantry.control.services.ecs.core.event.EcsEvent.DeploymentChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.ServiceAction;
+import io.gantry.control.services.ecs.core.event.EcsEvent.TaskChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.WorkerChanged;
 import io.gantry.control.services.ecs.core.event.EventId;
-import io.gantry.control.services.ecs.core.event.Happening;
-import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
-import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
-import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
-import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
@@ -60,19 +60,20 @@ public final class EventForm {
      * @param lastStatus of the task; empty if it is about none
      */
     @SuppressWarnings("ArrayRecordComponent") // compared by nobody, and too large to copy
-    public record Told(String detailType, String cluster, String group, String task, String lastStatus, byte[] json) {}
+    public record RenderedEvent(
+            String detailType, String cluster, String group, String task, String lastStatus, byte[] json) {}
 
     /** Renders one event. */
-    public Told of(EventId id, Happening happening) {
+    public RenderedEvent of(EventId id, EcsEvent happening) {
         return switch (happening) {
             case TaskChanged(var task) -> task(id, task);
             case WorkerChanged(var worker) -> worker(id, worker);
-            case DeploymentMoved(var service, var deployment) -> deployment(id, service, deployment);
-            case ServiceActed acted -> action(id, acted);
+            case DeploymentChanged(var service, var deployment) -> deployment(id, service, deployment);
+            case ServiceAction acted -> action(id, acted);
         };
     }
 
-    private Told task(EventId id, Task row) {
+    private RenderedEvent task(EventId id, Task row) {
         var described = tasks.of(row, false);
         // Events have another name for the type of a network interface than the API.
         var task = described.attachments().isEmpty()
@@ -83,7 +84,7 @@ public final class EventForm {
                                 .toList())
                         .build();
         String type = "ECS Task State Change";
-        return new Told(
+        return new RenderedEvent(
                 type,
                 task.clusterArn(),
                 Objects.requireNonNullElse(task.group(), ""),
@@ -92,11 +93,11 @@ public final class EventForm {
                 json(id, type, task.taskArn(), out -> model(out, task)));
     }
 
-    private Told worker(EventId id, Worker row) {
+    private RenderedEvent worker(EventId id, Worker row) {
         var instance = instances.of(row, false);
         String type = "ECS Container Instance State Change";
         String cluster = names.cluster(row.cluster());
-        return new Told(type, cluster, "", "", "", json(id, type, instance.containerInstanceArn(), out -> {
+        return new RenderedEvent(type, cluster, "", "", "", json(id, type, instance.containerInstanceArn(), out -> {
             out.writeStringProperty("clusterArn", cluster);
             model(out, instance);
         }));
@@ -107,7 +108,7 @@ public final class EventForm {
         out.writeStringProperty("updatedAt", now);
     }
 
-    private Told deployment(EventId id, ServiceKey service, Deployment deployment) {
+    private RenderedEvent deployment(EventId id, ServiceKey service, Deployment deployment) {
         Severity severity = deployment.rollout() == Rollout.FAILED ? Severity.ERROR : Severity.INFO;
         return ofService(id, "ECS Deployment State Change", service, out -> {
             out.writeStringProperty("eventType", severity.name());
@@ -120,7 +121,7 @@ public final class EventForm {
         });
     }
 
-    private Told action(EventId id, ServiceActed acted) {
+    private RenderedEvent action(EventId id, ServiceAction acted) {
         ServiceKey service = acted.service();
         return ofService(id, "ECS Service Action", service, out -> {
             out.writeStringProperty("eventType", acted.action().severity().name());
@@ -145,8 +146,8 @@ public final class EventForm {
         });
     }
 
-    private Told ofService(EventId id, String type, ServiceKey service, Consumer<JsonGenerator> detail) {
-        return new Told(
+    private RenderedEvent ofService(EventId id, String type, ServiceKey service, Consumer<JsonGenerator> detail) {
+        return new RenderedEvent(
                 type,
                 names.cluster(service.cluster()),
                 service.group(),

@@ -31,26 +31,26 @@ import software.amazon.awssdk.services.ecs.model.UntagResourceResponse;
 
 /** The operations on tags, which name a resource by its ARN. */
 final class ResourceTags {
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     ResourceTags(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     TagResourceResponse tag(TagResourceRequest request) {
-        Taggable resource = existing(quorum.fresh(), request.resourceArn());
+        Taggable resource = existing(log.fresh(), request.resourceArn());
         var tags = Tags.checked(request.tags(), place(resource));
         // What a job was asked to do, and what has no meaning elsewhere, is not changed afterwards.
-        JobRules.refused(tags, "TagResource");
-        quorum.accept(new ClusterCommand.TagResource(resource, tags));
+        JobRules.rejectJobTags(tags, "TagResource");
+        log.accept(new ClusterCommand.TagResource(resource, tags));
         return TagResourceResponse.builder().build();
     }
 
     UntagResourceResponse untag(UntagResourceRequest request) {
         request.tagKeys().forEach(Tags::checkKey);
-        request.tagKeys().forEach(key -> JobRules.refuseKey(key, "UntagResource"));
-        Taggable resource = existing(quorum.fresh(), request.resourceArn());
-        quorum.accept(new ClusterCommand.UntagResource(resource, request.tagKeys()));
+        request.tagKeys().forEach(key -> JobRules.rejectJobTagKey(key, "UntagResource"));
+        Taggable resource = existing(log.fresh(), request.resourceArn());
+        log.accept(new ClusterCommand.UntagResource(resource, request.tagKeys()));
         return UntagResourceResponse.builder().build();
     }
 
@@ -78,7 +78,7 @@ final class ResourceTags {
 
     /** Resources that are no longer active still have their tags, but for clusters. */
     ListTagsForResourceResponse list(ListTagsForResourceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         Taggable resource = resource(state, request.resourceArn());
         if (resource == null) {
             throw unknown(request.resourceArn());

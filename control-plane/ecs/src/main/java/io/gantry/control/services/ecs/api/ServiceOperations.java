@@ -108,7 +108,7 @@ final class ServiceOperations {
                 .withoutEffect("externalId")
                 .rejectsInHandler("loadBalancers.loadBalancerName", "loadBalancers.advancedConfiguration");
         sets.write(UpdateTaskSetRequest.class, TaskSets::update, TASK_SET::named);
-        sets.write(UpdateServicePrimaryTaskSetRequest.class, TaskSets::lead, SERVICE::named);
+        sets.write(UpdateServicePrimaryTaskSetRequest.class, TaskSets::updatePrimary, SERVICE::named);
         sets.write(DeleteTaskSetRequest.class, TaskSets::delete, TASK_SET::named);
         sets.read(DescribeTaskSetsRequest.class, TaskSets::describe, TASK_SET::named);
     }

@@ -103,7 +103,7 @@ final class TaskOperations {
         launchType(start(tasks.write(RunTaskRequest.class, Tasks::run, EcsPermissions::run)));
         start(tasks.write(StartTaskRequest.class, Tasks::start, EcsPermissions::run));
         tasks.write(StopTaskRequest.class, Tasks::stop, TASK::named);
-        var described = new DescribeTasks.Memory();
+        var described = new DescribeTasks.Cache();
         var views = api.group(log -> log, ActionClass.CLUSTER_RESOURCE_READ, ActionClass.CLUSTER_RESOURCE_MODIFY);
         views.read(
                         DescribeTasksRequest.class,

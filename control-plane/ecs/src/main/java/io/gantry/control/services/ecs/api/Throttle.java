@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * several nodes within the publishing delay waits longer afterwards.
  */
 public final class Throttle implements Gate {
-    private static final Duration TELL_AFTER = Duration.ofMillis(100);
+    private static final Duration PUBLISH_DELAY = Duration.ofMillis(100);
 
     /** With more buckets than this, the full ones are evicted. */
-    private static final int MANY = 1_000;
+    private static final int EVICTION_THRESHOLD = 1_000;
 
     private final Clock clock;
     private final Timers timers;
@@ -44,7 +44,7 @@ public final class Throttle implements Gate {
     private final Map<String, ActionClass> classes;
     private final Function<Identity, @Nullable InstallationIdentity> realms;
     private final Map<Place, Meter> meters = new ConcurrentHashMap<>();
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean publishScheduled = new AtomicBoolean();
 
     private Throttle(
             Throttling throttling,
@@ -100,7 +100,7 @@ public final class Throttle implements Gate {
             return Gate.OPEN;
         }
         var throttle = new Throttle(throttling, classes, realms, clock, timers, live, node);
-        live.subscribeTaken(throttle::hear);
+        live.subscribeTaken(throttle::deduct);
         return throttle;
     }
 
@@ -108,7 +108,7 @@ public final class Throttle implements Gate {
     private static final class Meter {
         private final Limit limit;
         private final AtomicReference<Bucket> bucket;
-        private final AtomicInteger untold = new AtomicInteger();
+        private final AtomicInteger unpublished = new AtomicInteger();
 
         private Meter(Limit limit, long nowNanos) {
             this.limit = limit;
@@ -116,7 +116,7 @@ public final class Throttle implements Gate {
         }
 
         private boolean isIdle(long nowNanos) {
-            return untold.get() == 0 && bucket.get().isFull(limit, nowNanos);
+            return unpublished.get() == 0 && bucket.get().isFull(limit, nowNanos);
         }
 
         private boolean take(long nowNanos) {
@@ -127,7 +127,7 @@ public final class Throttle implements Gate {
                     return false;
                 }
                 if (bucket.compareAndSet(before, after)) {
-                    untold.incrementAndGet();
+                    unpublished.incrementAndGet();
                     return true;
                 }
             }
@@ -146,26 +146,26 @@ public final class Throttle implements Gate {
         if (!meter.take(clock.nanoTime())) {
             return Passage.refused(new WireException(Kind.THROTTLED, "Rate exceeded"));
         }
-        if (telling.compareAndSet(false, true)) {
-            timers.after(TELL_AFTER, this::tell);
+        if (publishScheduled.compareAndSet(false, true)) {
+            timers.after(PUBLISH_DELAY, this::publish);
         }
         return Passage.FREE;
     }
 
     private Meter meter(Place place) {
         long now = clock.nanoTime();
-        if (meters.size() > MANY) {
+        if (meters.size() > EVICTION_THRESHOLD) {
             meters.values().removeIf(meter -> meter.isIdle(now));
         }
         Limit limit = Check.present(throttling.limits().get(place.actions()), place);
         return meters.computeIfAbsent(place, _ -> new Meter(limit, now));
     }
 
-    private void tell() {
-        telling.set(false);
+    private void publish() {
+        publishScheduled.set(false);
         Map<String, Integer> taken = new HashMap<>();
         meters.forEach((each, meter) -> {
-            int untold = meter.untold.getAndSet(0);
+            int untold = meter.unpublished.getAndSet(0);
             if (untold > 0) {
                 taken.put(each.toString(), untold);
             }
@@ -175,7 +175,7 @@ public final class Throttle implements Gate {
         }
     }
 
-    private void hear(Taken taken) {
+    private void deduct(Taken taken) {
         if (taken.node().equals(node)) {
             return;
         }

@@ -28,7 +28,7 @@ public final class ExecutionRights {
     private ExecutionRights() {}
 
     /** The encoded principal who ran the task or last updated its service; null for an account's own key. */
-    public static @Nullable String launcherOf(State state, Task task) {
+    public static @Nullable String launchingPrincipalOf(State state, Task task) {
         ServiceKey service = task.service();
         ServiceLauncher row =
                 service == null ? null : state.get(ServiceLauncher.TABLE).get(service);
@@ -57,7 +57,7 @@ public final class ExecutionRights {
      * rights than its launching principal, or none on a KMS key.
      */
     public static boolean needsImplicitRole(State state, Task task, TaskDefinitionRow row) {
-        return namedRole(task, row) == null && (launcherOf(state, task) != null || hasSecrets(row));
+        return namedRole(task, row) == null && (launchingPrincipalOf(state, task) != null || hasSecrets(row));
     }
 
     private static boolean hasSecrets(TaskDefinitionRow row) {

@@ -89,7 +89,7 @@ public final class TaskPrincipals implements PrincipalSource {
         if (task == null) {
             return null;
         }
-        String launchedBy = ExecutionRights.launcherOf(state, task);
+        String launchedBy = ExecutionRights.launchingPrincipalOf(state, task);
         Principal principal = Principal.of(assumed, id, MISSING_EXECUTION_ROLE);
         if (launchedBy == null) {
             return principal;

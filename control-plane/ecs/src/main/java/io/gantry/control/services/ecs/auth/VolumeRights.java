@@ -101,7 +101,11 @@ public final class VolumeRights {
         }
         try {
             Identity actor = ROLES.of(
-                    root.state(), region, exists ? role : null, taskArn, ExecutionRights.launcherOf(state, task));
+                    root.state(),
+                    region,
+                    exists ? role : null,
+                    taskArn,
+                    ExecutionRights.launchingPrincipalOf(state, task));
             needed.forEach(each -> authorizer.requireWithoutWaiting(actor, each));
             return null;
         } catch (AwsServiceException denied) {

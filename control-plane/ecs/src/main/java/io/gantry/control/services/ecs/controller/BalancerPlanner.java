@@ -48,7 +48,7 @@ final class BalancerPlanner {
     /** The workers that can host balancers. */
     private final Map<WorkerId, Worker> workers = new TreeMap<>();
 
-    private final Map<WorkerId, Integer> nodeCounts = new HashMap<>();
+    private final Map<WorkerId, Integer> balancerNodeCounts = new HashMap<>();
 
     private BalancerPlanner(State root, long nowMillis) {
         this.root = root;
@@ -60,7 +60,7 @@ final class BalancerPlanner {
         });
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
-                .forEach(balancerNode -> nodeCounts.merge(balancerNode.worker(), 1, Integer::sum));
+                .forEach(balancerNode -> balancerNodeCounts.merge(balancerNode.worker(), 1, Integer::sum));
     }
 
     /** The commands for all accounts and regions. */
@@ -148,11 +148,11 @@ final class BalancerPlanner {
         List<Host> added = workers.values().stream()
                 .filter(worker -> worker.connected() && isEligible(worker))
                 .filter(worker -> canHost(placement, worker) && placement.nodeOn(worker.id()) == null)
-                .sorted(Comparator.comparing(worker -> nodeCounts.getOrDefault(worker.id(), 0)))
+                .sorted(Comparator.comparing(worker -> balancerNodeCounts.getOrDefault(worker.id(), 0)))
                 .limit(NODES_PER_BALANCER - wanted)
                 .map(worker -> new Host(worker.id(), tunnelOf(worker), false))
                 .toList();
-        added.forEach(host -> nodeCounts.merge(host.worker(), 1, Integer::sum));
+        added.forEach(host -> balancerNodeCounts.merge(host.worker(), 1, Integer::sum));
         return added;
     }
 

@@ -9,7 +9,7 @@ import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 
 /** The controllers of ECS for one account and region. */
 public record EcsControllers(
-        ServiceLoop services, SessionPatrol sessions, FailureDetector failures, HookLoop hooks, JobLoop jobs)
+        ServiceLoop services, SessionMonitor sessions, FailureDetector failures, HookLoop hooks, JobLoop jobs)
         implements Controller {
     @Override
     public EcsControllers in(AccountRegion region) {
@@ -38,15 +38,15 @@ public record EcsControllers(
     @Override
     public void changed(State state, Changes changes) {
         DirtyKeys dirty = DirtyKeys.of(changes);
-        services.touched(dirty);
-        hooks.touched(ClusterState.of(state), dirty);
-        jobs.touched(ClusterState.of(state), dirty);
+        services.markDirty(dirty);
+        hooks.markDirty(ClusterState.of(state), dirty);
+        jobs.markDirty(ClusterState.of(state), dirty);
     }
 
     @Override
     public void resync() {
-        services.touchedAll();
-        hooks.touchedAll();
-        jobs.touchedAll();
+        services.markAllDirty();
+        hooks.markAllDirty();
+        jobs.markAllDirty();
     }
 }

@@ -105,7 +105,7 @@ public final class FailureDetector {
         state.workers().forEach((id, worker) -> count(worker, passed));
         silences.keySet().removeIf(id -> state.workers().get(id) == null);
         fresh = false;
-        budget.look(ClusterState.of(whole.state()));
+        budget.update(ClusterState.of(whole.state()));
         silences.forEach((id, silence) -> declare(state, id, silence));
     }
 

@@ -27,7 +27,7 @@ record HookCall(
         InstallationIdentity realm, ServiceDeployment row, Staging.Hook hook, DeploymentLifecycleHook configured) {
     private static final JsonMapper MAPPER = JsonMapper.shared();
     private static final long CALL_BACK_SECONDS = 30;
-    private static final long LONGEST_SECONDS = 86_400;
+    private static final long MAX_CALL_BACK_SECONDS = 86_400;
     private static final int TIMED_OUT = 408;
     private static final int TOO_MANY = 429;
 
@@ -120,7 +120,7 @@ record HookCall(
         return switch (status) {
             case "SUCCEEDED" -> new Verdict(HookStatus.SUCCEEDED, 0, note);
             case "IN_PROGRESS" ->
-                new Verdict(HookStatus.IN_PROGRESS, Math.clamp(seconds, 1, LONGEST_SECONDS) * 1_000, note);
+                new Verdict(HookStatus.IN_PROGRESS, Math.clamp(seconds, 1, MAX_CALL_BACK_SECONDS) * 1_000, note);
             default -> failed();
         };
     }

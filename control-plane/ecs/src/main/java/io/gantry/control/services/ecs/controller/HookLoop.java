@@ -71,7 +71,7 @@ public final class HookLoop {
         running = true;
         term++;
         calling.clear();
-        touchedAll();
+        markAllDirty();
     }
 
     void stop() {
@@ -79,23 +79,23 @@ public final class HookLoop {
     }
 
     /** May be called from any thread. */
-    void touched(ClusterState state, DirtyKeys touched) {
+    void markDirty(ClusterState state, DirtyKeys touched) {
         if (running) {
             touched.services().stream()
                     .filter(key -> isStaged(state.services().get(key)))
-                    .forEach(key -> timers.run(() -> look(key)));
+                    .forEach(key -> timers.run(() -> reconcile(key)));
         }
     }
 
     /** May be called from any thread. */
-    void touchedAll() {
+    void markAllDirty() {
         if (running) {
             ClusterState.of(replica.state())
                     .services()
                     .values()
                     .filter(HookLoop::isStaged)
                     .map(Service::key)
-                    .forEach(key -> timers.run(() -> look(key)));
+                    .forEach(key -> timers.run(() -> reconcile(key)));
         }
     }
 
@@ -103,7 +103,7 @@ public final class HookLoop {
         return service != null && service.course().staged();
     }
 
-    private void look(ServiceKey key) {
+    private void reconcile(ServiceKey key) {
         ClusterState state = ClusterState.of(replica.state());
         Service service = state.services().get(key);
         ServiceDeployment.Key ongoing = service == null ? null : service.ongoing();
@@ -186,6 +186,6 @@ public final class HookLoop {
     private void reported(ServiceDeployment row, Staging.Hook hook, boolean lost) {
         calling.remove(hook.id());
         ServiceKey service = row.key().service();
-        timers.after(lost ? RETRY : Duration.ZERO, () -> look(service));
+        timers.after(lost ? RETRY : Duration.ZERO, () -> reconcile(service));
     }
 }

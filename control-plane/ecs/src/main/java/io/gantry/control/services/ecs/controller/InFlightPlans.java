@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class InFlightPlans {
     /** Enough starts to keep the log busy, and few enough to scan. */
-    private static final int MOST_STARTS = 4_000;
+    private static final int MAX_STARTS = 4_000;
 
     private final Map<ServiceKey, Command> plans = new HashMap<>();
     private int starts;
@@ -29,7 +29,7 @@ final class InFlightPlans {
     }
 
     boolean isFull() {
-        return starts >= MOST_STARTS;
+        return starts >= MAX_STARTS;
     }
 
     boolean has(ServiceKey service) {
@@ -56,13 +56,13 @@ final class InFlightPlans {
     }
 
     /** The state for planners, in which container instances have the resources of in-flight plans reserved. */
-    ClusterState ahead(ClusterState state) {
+    ClusterState withReservations(ClusterState state) {
         if (starts == 0) {
             return state;
         }
         var workers = state.workers().edit();
         for (Command command : plans.values()) {
-            if (command instanceof CommitPlan plan && isToCome(state, plan)) {
+            if (command instanceof CommitPlan plan && isPending(state, plan)) {
                 plan.starts().forEach(start -> reserve(workers, plan, start));
             }
         }
@@ -70,7 +70,7 @@ final class InFlightPlans {
     }
 
     /** Whether the plan is not applied in that state yet, and will not be rejected as stale. */
-    private static boolean isToCome(ClusterState state, CommitPlan plan) {
+    private static boolean isPending(ClusterState state, CommitPlan plan) {
         Service service = state.services().get(plan.service());
         return service != null && service.version() == plan.basedOn();
     }

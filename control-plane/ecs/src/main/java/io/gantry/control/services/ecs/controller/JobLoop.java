@@ -45,7 +45,7 @@ public final class JobLoop {
     private final Timers timers;
     private final RandomGenerator random;
     private final Set<TaskId> changed = ConcurrentHashMap.newKeySet();
-    private final Set<WorkerId> touched = ConcurrentHashMap.newKeySet();
+    private final Set<WorkerId> dirtyWorkers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Map<String, Hints> hints = new HashMap<>();
     private final Set<String> inFlight = new HashSet<>();
@@ -75,54 +75,54 @@ public final class JobLoop {
         running = true;
         inFlight.clear();
         hints.clear();
-        touchedAll();
+        markAllDirty();
     }
 
     void stop() {
         running = false;
         changed.clear();
-        touched.clear();
+        dirtyWorkers.clear();
     }
 
     /** May be called from any thread. */
-    void touched(ClusterState state, DirtyKeys what) {
+    void markDirty(ClusterState state, DirtyKeys what) {
         if (!running || state.jobs().rows().size() == 0) {
             return;
         }
         changed.addAll(what.jobs());
-        touched.addAll(what.workers());
+        dirtyWorkers.addAll(what.workers());
         // What is kept for the tasks of a daemon is free once the daemon is gone.
         what.services().stream()
                 .map(key -> state.services().get(key))
                 .filter(service -> service != null && service.daemon() && !service.active())
                 .map(service -> service.key().cluster())
                 .distinct()
-                .forEach(cluster -> touchedAll(state, cluster));
-        if (!changed.isEmpty() || !touched.isEmpty()) {
+                .forEach(cluster -> markAllDirty(state, cluster));
+        if (!changed.isEmpty() || !dirtyWorkers.isEmpty()) {
             schedule();
         }
     }
 
     /** May be called from any thread. */
-    void touchedAll() {
+    void markAllDirty() {
         if (running) {
             ClusterState state = ClusterState.of(replica.state());
-            state.clusters().forEach((cluster, row) -> touchedAll(state, cluster));
+            state.clusters().forEach((cluster, row) -> markAllDirty(state, cluster));
             schedule();
         }
     }
 
-    private void touchedAll(ClusterState state, String cluster) {
+    private void markAllDirty(ClusterState state, String cluster) {
         state.jobs().waitingIn(cluster).map(Job::id).forEach(changed::add);
     }
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            timers.run(this::lookAtAll);
+            timers.run(this::reconcileAll);
         }
     }
 
-    private void lookAtAll() {
+    private void reconcileAll() {
         scheduled.set(false);
         ClusterState state = ClusterState.of(replica.state());
         for (TaskId id : drained(changed)) {
@@ -131,7 +131,7 @@ public final class JobLoop {
                 hints(job.cluster()).jobs().add(id);
             }
         }
-        for (WorkerId id : drained(touched)) {
+        for (WorkerId id : drained(dirtyWorkers)) {
             Worker worker = state.workers().get(id);
             if (worker != null && FargatePool.contains(state.state(), worker)) {
                 state.clusters().forEach((cluster, _) -> {
@@ -144,7 +144,7 @@ public final class JobLoop {
             }
         }
         // Each in a task of its own: one that fails must not keep the others waiting.
-        hints.keySet().forEach(cluster -> timers.run(() -> look(cluster)));
+        hints.keySet().forEach(cluster -> timers.run(() -> reconcile(cluster)));
     }
 
     private static <T> List<T> drained(Set<T> set) {
@@ -157,7 +157,7 @@ public final class JobLoop {
         return hints.computeIfAbsent(cluster, _ -> new Hints());
     }
 
-    private void look(String cluster) {
+    private void reconcile(String cluster) {
         Hints why = running && !inFlight.contains(cluster) ? hints.remove(cluster) : null;
         if (why == null) {
             return;
@@ -171,13 +171,14 @@ public final class JobLoop {
         if (place != null) {
             inFlight.add(cluster);
             var _ = commands.submit(place)
-                    .whenComplete((committed, failure) -> timers.run(() -> landed(place, committed, failure)));
+                    .whenComplete(
+                            (committed, failure) -> timers.run(() -> proposalCompleted(place, committed, failure)));
         } else if (!step.left().isEmpty()) {
             schedule();
         }
     }
 
-    private void landed(PlaceJobs place, @Nullable Committed committed, @Nullable Throwable failure) {
+    private void proposalCompleted(PlaceJobs place, @Nullable Committed committed, @Nullable Throwable failure) {
         inFlight.remove(place.cluster());
         if (failure != null) {
             if (!(failure instanceof LogUnavailable)) {

@@ -43,7 +43,7 @@ final class LossBudget {
     }
 
     /** Counts the silent workers and sets the allowance; call before declaring any lost. */
-    void look(ClusterState state) {
+    void update(ClusterState state) {
         long now = clock.nanoTime();
         declared.values().removeIf(at -> now - at > REMEMBERED.toNanos());
         List<Worker> workers = state.everywhere()

@@ -13,7 +13,7 @@ import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ManagedPlan;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
-import io.gantry.control.services.ecs.core.reconcile.Reconciler.Look;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler.Result;
 import io.gantry.control.services.ecs.core.reconcile.StaleHealth;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ManagedDaemon;
@@ -50,10 +50,10 @@ public final class ServiceLoop {
      * A service's cooldown after a step, per task; several times what reconciling it takes. Large services are dirty
      * all the time while their tasks start.
      */
-    private static final Duration REST = Duration.ofNanos(10_000);
+    private static final Duration COOLDOWN_PER_TASK = Duration.ofNanos(10_000);
 
     /** The same after a reconciliation that found nothing to do. */
-    private static final Duration LONG_REST = REST.multipliedBy(10);
+    private static final Duration IDLE_COOLDOWN_PER_TASK = COOLDOWN_PER_TASK.multipliedBy(10);
 
     private static final long UNSEEN = -1;
 
@@ -71,13 +71,13 @@ public final class ServiceLoop {
     private final Map<ServiceKey, Long> lacking = new HashMap<>();
 
     /** Services in their cooldown. */
-    private final Set<ServiceKey> resting = new HashSet<>();
+    private final Set<ServiceKey> coolingDown = new HashSet<>();
 
     private volatile boolean running;
     private boolean retrying;
 
     /** Whether a plan found too few resources beside those reserved by in-flight plans. */
-    private boolean crowded;
+    private boolean contended;
 
     public ServiceLoop(Replica replica, CommandLog commands, Timers timers, IdSource ids, RandomGenerator random) {
         this(replica, commands, timers, ids, random, _ -> false);
@@ -111,7 +111,7 @@ public final class ServiceLoop {
         // only one of them.
         underWay.clear();
         lacking.clear();
-        touchedAll();
+        markAllDirty();
     }
 
     void stop() {
@@ -120,7 +120,7 @@ public final class ServiceLoop {
     }
 
     /** May be called from any thread. */
-    void touched(DirtyKeys touched) {
+    void markDirty(DirtyKeys touched) {
         if (running && !touched.services().isEmpty()) {
             dirty.addAll(touched.services());
             schedule();
@@ -128,7 +128,7 @@ public final class ServiceLoop {
     }
 
     /** May be called from any thread. */
-    void touchedAll() {
+    void markAllDirty() {
         if (running) {
             ClusterState.of(replica.state()).services().forEach((key, service) -> dirty.add(key));
             ClusterState.of(replica.state()).managed().daemons().forEach((key, daemon) -> dirty.add(key));
@@ -138,14 +138,14 @@ public final class ServiceLoop {
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            timers.run(this::lookAtDirty);
+            timers.run(this::reconcileDirty);
         }
     }
 
-    private void lookAtDirty() {
+    private void reconcileDirty() {
         scheduled.set(false);
         // Each in a task of its own: one that fails must not keep the others waiting.
-        inOrder().forEach(key -> timers.run(() -> lookIfDirty(key)));
+        inOrder().forEach(key -> timers.run(() -> reconcileIfDirty(key)));
     }
 
     /** The dirty services by descending priority, so that the highest get scarce resources. */
@@ -153,7 +153,7 @@ public final class ServiceLoop {
         ClusterState state = ClusterState.of(replica.state());
         var priorities = new HashMap<ServiceKey, Integer>();
         for (ServiceKey key : dirty) {
-            if (!resting.contains(key)) {
+            if (!coolingDown.contains(key)) {
                 Service service = state.services().get(key);
                 priorities.put(key, service == null ? 0 : Priority.of(state, service));
             }
@@ -166,35 +166,35 @@ public final class ServiceLoop {
                 .toList();
     }
 
-    private void lookIfDirty(ServiceKey key) {
-        boolean ready = !underWay.has(key) && !resting.contains(key) && !isBusy();
+    private void reconcileIfDirty(ServiceKey key) {
+        boolean ready = !underWay.has(key) && !coolingDown.contains(key) && !isBusy();
         if (running && ready && dirty.remove(key)) {
-            look(key);
+            reconcile(key);
         }
     }
 
-    private void rest(Service service, Duration forEachTask) {
-        resting.add(service.key());
-        timers.after(forEachTask.multipliedBy(service.desiredCount()), () -> wake(service.key()));
+    private void startCooldown(Service service, Duration forEachTask) {
+        coolingDown.add(service.key());
+        timers.after(forEachTask.multipliedBy(service.desiredCount()), () -> endCooldown(service.key()));
     }
 
-    private void wake(ServiceKey key) {
-        resting.remove(key);
-        lookIfDirty(key);
+    private void endCooldown(ServiceKey key) {
+        coolingDown.remove(key);
+        reconcileIfDirty(key);
     }
 
     /** Services that wait because of this are reconciled when a plan completes. */
     private boolean isBusy() {
-        return underWay.isFull() || (crowded && !underWay.isEmpty());
+        return underWay.isFull() || (contended && !underWay.isEmpty());
     }
 
-    private void look(ServiceKey key) {
+    private void reconcile(ServiceKey key) {
         ClusterState state = ClusterState.of(replica.state());
         boolean stale = StaleHealth.affects(state, key, reconnecting);
         if (key.isDaemon()) {
             remember(key, stale, UNSEEN);
             if (!stale) {
-                lookAtDaemon(state, state.managed().daemons().get(key));
+                reconcileDaemon(state, state.managed().daemons().get(key));
             }
             return;
         }
@@ -203,11 +203,11 @@ public final class ServiceLoop {
             lacking.remove(key);
             return;
         }
-        Look found = Reconciler.look(underWay.ahead(state), service, ids, random);
+        Result found = Reconciler.reconcile(underWay.withReservations(state), service, ids, random);
         CommitPlan plan = stale ? StaleHealth.restrict(state, service, found.plan()) : found.plan();
-        rest(service, plan == null ? LONG_REST : REST);
-        crowded = plan != null && plan.complaint() != null && !underWay.isEmpty();
-        if (crowded) {
+        startCooldown(service, plan == null ? IDLE_COOLDOWN_PER_TASK : COOLDOWN_PER_TASK);
+        contended = plan != null && plan.complaint() != null && !underWay.isEmpty();
+        if (contended) {
             // Some of that room may stay free: this is for the state to say, not for our guess.
             dirty.add(key);
             return;
@@ -218,7 +218,7 @@ public final class ServiceLoop {
         }
     }
 
-    private void lookAtDaemon(ClusterState state, @Nullable ManagedDaemon daemon) {
+    private void reconcileDaemon(ClusterState state, @Nullable ManagedDaemon daemon) {
         Command step = daemon == null ? null : ManagedPlan.next(state, daemon, ids);
         if (daemon != null && step != null) {
             submit(daemon.key(), step);
@@ -228,10 +228,10 @@ public final class ServiceLoop {
     private void submit(ServiceKey key, Command plan) {
         underWay.add(key, plan);
         var _ = commands.submit(plan)
-                .whenComplete((committed, failure) -> timers.run(() -> landed(key, committed, failure)));
+                .whenComplete((committed, failure) -> timers.run(() -> planCompleted(key, committed, failure)));
     }
 
-    private void landed(ServiceKey key, @Nullable Committed committed, @Nullable Throwable failure) {
+    private void planCompleted(ServiceKey key, @Nullable Committed committed, @Nullable Throwable failure) {
         underWay.remove(key);
         if (failure != null) {
             if (!(failure instanceof LogUnavailable)) {

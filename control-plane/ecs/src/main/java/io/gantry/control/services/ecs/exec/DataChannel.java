@@ -30,7 +30,7 @@ public final class DataChannel {
     private static final int PART_BYTES = 1024;
 
     /** The limit of buffered out-of-order messages; the client resends others. */
-    private static final int MOST_EARLY = 1_000;
+    private static final int MAX_OUT_OF_ORDER = 1_000;
 
     private final String session;
     private final String command;
@@ -38,8 +38,8 @@ public final class DataChannel {
     private final Ends ends;
     private final Outbox outbox;
     private final Map<Long, AgentMessage> early = new TreeMap<>();
-    private boolean greeted;
-    private long greetedNanos;
+    private boolean handshakeSent;
+    private long handshakeSentNanos;
     private boolean ready;
     private boolean over;
     private @Nullable String ending;
@@ -81,9 +81,9 @@ public final class DataChannel {
     /** A client is there, for the first time or again. */
     public void connected() {
         outbox.connected();
-        if (!greeted && ending == null) {
-            greeted = true;
-            greetedNanos = clock.nanoTime();
+        if (!handshakeSent && ending == null) {
+            handshakeSent = true;
+            handshakeSentNanos = clock.nanoTime();
             stream(Payload.HANDSHAKE_REQUEST, Handshake.request(command));
         } else {
             close();
@@ -143,7 +143,7 @@ public final class DataChannel {
         // A client that has not been greeted, or fails to be, has nothing to wait for.
         if (reason != null && outbox.isConnected() && (!ready || outbox.isEmpty())) {
             over = true;
-            ends.send(lastWord(session, reason, clock));
+            ends.send(closeMessage(session, reason, clock));
         }
     }
 
@@ -152,7 +152,7 @@ public final class DataChannel {
      *
      * @param reason to show, or empty
      */
-    public static byte[] lastWord(String session, String reason, Clock clock) {
+    public static byte[] closeMessage(String session, String reason, Clock clock) {
         UUID id = UUID.randomUUID();
         long now = clock.nowMillis();
         byte[] payload = JSON.writeValueAsBytes(JSON.createObjectNode()
@@ -181,8 +181,8 @@ public final class DataChannel {
     /** Processes buffered input, times out the handshake and resends lost messages. */
     public void tick() {
         takeEarly();
-        boolean greeting = greeted && !ready && ending == null;
-        if (greeting && clock.nanoTime() - greetedNanos > HANDSHAKE_NANOS) {
+        boolean greeting = handshakeSent && !ready && ending == null;
+        if (greeting && clock.nanoTime() - handshakeSentNanos > HANDSHAKE_NANOS) {
             ends.ended("Handshake timed out. Please ensure that you have the latest version of the"
                     + " session manager plugin.");
         }
@@ -212,7 +212,7 @@ public final class DataChannel {
 
     private void input(AgentMessage message) {
         if (message.sequence() > nextIn) {
-            if (early.size() < MOST_EARLY) {
+            if (early.size() < MAX_OUT_OF_ORDER) {
                 early.put(message.sequence(), message);
                 acknowledge(message);
             }
@@ -259,7 +259,7 @@ public final class DataChannel {
                 JsonNode size = json(message);
                 ends.resized(size.path("cols").asInt(0), size.path("rows").asInt(0));
             }
-            case Payload.HANDSHAKE_RESPONSE -> greetedBack(json(message));
+            case Payload.HANDSHAKE_RESPONSE -> handshakeAnswered(json(message));
             case Payload.FLAG -> {
                 boolean whole = message.payload().length == Integer.BYTES;
                 if (whole && ByteBuffer.wrap(message.payload()).getInt() == TERMINATE) {
@@ -271,7 +271,7 @@ public final class DataChannel {
         return true;
     }
 
-    private void greetedBack(JsonNode response) {
+    private void handshakeAnswered(JsonNode response) {
         for (JsonNode action : response.path("ProcessedClientActions")) {
             if (action.path("ActionStatus").asInt(0) != SUCCESS) {
                 ends.ended("%s failed on client with status %d error: %s"
@@ -283,7 +283,7 @@ public final class DataChannel {
             }
         }
         if (!ready) {
-            stream(Payload.HANDSHAKE_COMPLETE, Handshake.complete(clock.nanoTime() - greetedNanos));
+            stream(Payload.HANDSHAKE_COMPLETE, Handshake.complete(clock.nanoTime() - handshakeSentNanos));
             ready = true;
             ends.ready();
         }

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /** Numbered messages on their way to a client, until it has acknowledged them. */
 final class Outbox {
-    private static final long FIRST_PATIENCE_NANOS = 200_000_000;
-    private static final int LONGEST_PATIENCE_SHIFT = 2;
+    private static final long INITIAL_TIMEOUT_NANOS = 200_000_000;
+    private static final int MAX_BACKOFF_SHIFT = 2;
 
     private final Clock clock;
     private final Consumer<byte[]> line;
@@ -74,7 +74,7 @@ final class Outbox {
             return;
         }
         Sent sent = oldest.getValue();
-        long timeout = FIRST_PATIENCE_NANOS << Math.clamp(sent.times() - 1, 0, LONGEST_PATIENCE_SHIFT);
+        long timeout = INITIAL_TIMEOUT_NANOS << Math.clamp(sent.times() - 1, 0, MAX_BACKOFF_SHIFT);
         if (clock.nanoTime() - sent.atNanos() >= timeout) {
             messages.put(oldest.getKey(), send(sent));
         }

@@ -21,16 +21,16 @@ import org.slf4j.LoggerFactory;
  * connects. A disconnected client has some time to reconnect, while the command keeps running. All fields belong to one
  * event loop.
  */
-final class CommandSession implements Carried, DataChannel.Ends {
+final class CommandSession implements ActiveStream, DataChannel.Ends {
     private static final Logger log = LoggerFactory.getLogger(CommandSession.class);
 
     /** The unacknowledged output at which the worker's socket is paused. */
     private static final int WINDOW_BYTES = 512 << 10;
 
     /** The unwritten input above which clients have to resend theirs. */
-    private static final int MOST_INPUT_BYTES = 1 << 20;
+    private static final int MAX_INPUT_BYTES = 1 << 20;
 
-    private static final long LAST_WORD_NANOS = 2_000_000_000;
+    private static final long CLOSE_GRACE_NANOS = 2_000_000_000;
 
     private static final String WORKER_LOST = "The connection to the worker was lost.";
 
@@ -38,7 +38,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private final Context context;
     private final Streams streams;
     private final Callable<Peer> call;
-    private final Patience patience;
+    private final SessionTimeouts timeouts;
     private final Clock clock;
     private final DataChannel channel;
     private final Runnable gone;
@@ -47,7 +47,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private final Set<String> used = ConcurrentHashMap.newKeySet();
     private @Nullable Peer client;
     private @Nullable Peer worker;
-    private @Nullable Pulse pulse;
+    private @Nullable StreamHeartbeat heartbeat;
     private boolean called;
     private boolean answered;
     private boolean prepared;
@@ -57,9 +57,9 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private long unrecordedBytes;
 
     /** When the client left, or the session began to wait for the first one. */
-    private long aloneSince;
+    private long noClientSinceNanos;
 
-    private long heardAt;
+    private long lastActivityNanos;
     private long beatAt;
 
     /** When to clear up, whatever the client does; 0 while the session goes on. */
@@ -79,21 +79,21 @@ final class CommandSession implements Carried, DataChannel.Ends {
             Function<DataChannel.Ends, DataChannel> channel,
             Callable<Peer> call,
             @Nullable Transcript transcript,
-            Patience timeouts,
+            SessionTimeouts timeouts,
             Clock clock,
             Runnable gone) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         this.streams = streams;
         this.call = call;
-        this.patience = timeouts;
+        this.timeouts = timeouts;
         this.clock = clock;
         this.gone = gone;
         this.transcript = transcript;
         this.channel = channel.apply(this);
-        this.aloneSince = clock.nanoTime();
-        this.heardAt = aloneSince;
-        this.beatAt = aloneSince;
+        this.noClientSinceNanos = clock.nanoTime();
+        this.lastActivityNanos = noClientSinceNanos;
+        this.beatAt = noClientSinceNanos;
         this.timer = vertx.setPeriodic(DataChannel.TICK_MILLIS, tick -> run(this::tick));
     }
 
@@ -122,7 +122,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         if (disposed) {
             peer.close(Splice.NORMAL, "the session is over");
         } else if (called) {
-            greet();
+            connectChannel();
         } else {
             called = true;
             Thread.startVirtualThread(this::callWorker);
@@ -132,7 +132,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private void callWorker() {
         try {
             Peer dialled = call.call();
-            run(() -> streams.carry(this, dialled, () -> begin(dialled)));
+            run(() -> streams.register(this, dialled, () -> begin(dialled)));
         } catch (Exception failure) {
             if (!(failure instanceof StreamRefused)) {
                 log.atError().setCause(failure).log("a worker could not be called");
@@ -141,13 +141,13 @@ final class CommandSession implements Carried, DataChannel.Ends {
             run(() -> {
                 answered = true;
                 finish(why);
-                greet();
+                connectChannel();
             });
         }
     }
 
     /** Starts the client's handshake once the call of the worker has succeeded or failed. */
-    private void greet() {
+    private void connectChannel() {
         if (client != null && answered) {
             channel.connected();
         }
@@ -162,8 +162,8 @@ final class CommandSession implements Carried, DataChannel.Ends {
         worker = dialled;
         record(new byte[0]);
         answered = true;
-        var beats = new Pulse(dialled, patience.beat());
-        pulse = beats;
+        var beats = new StreamHeartbeat(dialled, timeouts.pingInterval());
+        heartbeat = beats;
         dialled.run(() -> {
             var socket = dialled.socket();
             if (socket.isClosed()) {
@@ -175,9 +175,9 @@ final class CommandSession implements Carried, DataChannel.Ends {
             socket.exceptionHandler(failure -> {});
             socket.closeHandler(closed -> run(() -> finish(WORKER_LOST)));
             socket.binaryMessageHandler(output -> run(() -> output(output)));
-            socket.textMessageHandler(text -> run(() -> said(StreamControl.decode(text))));
+            socket.textMessageHandler(text -> run(() -> onControl(StreamControl.decode(text))));
         });
-        greet();
+        connectChannel();
     }
 
     private void fromClient(Peer peer, Buffer message) {
@@ -204,9 +204,9 @@ final class CommandSession implements Carried, DataChannel.Ends {
     }
 
     private void output(Buffer message) {
-        heardAt = clock.nanoTime();
-        if (pulse != null) {
-            pulse.heard();
+        lastActivityNanos = clock.nanoTime();
+        if (heartbeat != null) {
+            heartbeat.heard();
         }
         if (clearAt != 0) {
             return;
@@ -232,7 +232,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         }
     }
 
-    private void said(@Nullable StreamControl control) {
+    private void onControl(@Nullable StreamControl control) {
         switch (control) {
             case StreamControl.Exit _ -> finish("");
             case StreamControl.Failure(String why) -> finish(why);
@@ -245,7 +245,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
         if (clearAt != 0) {
             return;
         }
-        clearAt = clock.nanoTime() + patience.again().toNanos();
+        clearAt = clock.nanoTime() + timeouts.reconnect().toNanos();
         channel.finish(why);
         if (worker != null) {
             worker.close(Splice.NORMAL, "");
@@ -255,7 +255,7 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private void clientLeft(Peer peer) {
         if (peer.equals(client)) {
             client = null;
-            aloneSince = clock.nanoTime();
+            noClientSinceNanos = clock.nanoTime();
             channel.disconnected();
             if (channel.over()) {
                 dispose();
@@ -266,21 +266,21 @@ final class CommandSession implements Carried, DataChannel.Ends {
     private void tick() {
         channel.tick();
         long now = clock.nanoTime();
-        Duration wait = called ? patience.again() : patience.first();
-        if (client == null && now - aloneSince > wait.toNanos()) {
+        Duration wait = called ? timeouts.reconnect() : timeouts.firstConnect();
+        if (client == null && now - noClientSinceNanos > wait.toNanos()) {
             dispose();
         } else if (clearAt == 0) {
-            if (now - heardAt > patience.idle().toNanos()) {
+            if (now - lastActivityNanos > timeouts.idle().toNanos()) {
                 finish("The session has ended, as nothing was said for a long time.");
             }
         } else if (channel.over() || now > clearAt) {
             // Amazon's plugin disconnects after the closing message; other clients wait for the server to.
-            clearAt = Math.min(clearAt, now + LAST_WORD_NANOS);
+            clearAt = Math.min(clearAt, now + CLOSE_GRACE_NANOS);
             if (now >= clearAt) {
                 dispose();
             }
         }
-        if (now - beatAt > patience.beat().toNanos()) {
+        if (now - beatAt > timeouts.pingInterval().toNanos()) {
             beatAt = now;
             beat();
         }
@@ -290,9 +290,9 @@ final class CommandSession implements Carried, DataChannel.Ends {
         if (client != null) {
             client.ping();
         }
-        if (pulse != null) {
+        if (heartbeat != null) {
             boolean waiting = paused;
-            pulse.beat(() -> waiting, () -> run(() -> finish(Pulse.SILENT)));
+            heartbeat.beat(() -> waiting, () -> run(() -> finish(StreamHeartbeat.SILENT)));
         }
     }
 
@@ -335,8 +335,8 @@ final class CommandSession implements Carried, DataChannel.Ends {
 
     @Override
     public boolean typed(byte[] bytes) {
-        heardAt = clock.nanoTime();
-        if (worker == null || inputBytes > MOST_INPUT_BYTES) {
+        lastActivityNanos = clock.nanoTime();
+        if (worker == null || inputBytes > MAX_INPUT_BYTES) {
             return false;
         }
         inputBytes += bytes.length;

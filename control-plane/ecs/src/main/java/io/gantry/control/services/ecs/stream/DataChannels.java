@@ -7,7 +7,7 @@ import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
 import io.gantry.control.services.ecs.exec.DataChannel;
 import io.gantry.control.services.ecs.stream.SessionTokens.Purpose;
-import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
+import io.gantry.control.services.ecs.stream.StreamRequest.Kind;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -36,18 +36,18 @@ public final class DataChannels implements CommandSessions {
     private static final String PATH = "/v1/data-channel";
     private static final Pattern ID = Pattern.compile("ecs-execute-command-[0-9a-f]{17}-(.+)");
     private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(1);
-    private static final long FIRST_WORD_MILLIS = 10_000;
-    private static final long LAST_WORD_MILLIS = 2_000;
-    private static final int MOST = 1_000;
+    private static final long TOKEN_TIMEOUT_MILLIS = 10_000;
+    private static final long CLOSE_GRACE_MILLIS = 2_000;
+    private static final int MAX_SESSIONS = 1_000;
 
     private final Vertx vertx;
     private final Streams streams;
     private final String node;
     private final Clock clock;
-    private final Patience patience;
+    private final SessionTimeouts timeouts;
     private final RandomGenerator random = new SecureRandom();
     private final SessionTokens tokens;
-    private final Neighbours neighbours;
+    private final NodeSockets nodeSockets;
     private final SessionRecorder recorder;
     private final Map<String, CommandSession> sessions = new ConcurrentHashMap<>();
 
@@ -66,7 +66,7 @@ public final class DataChannels implements CommandSessions {
             Function<String, @Nullable String> addresses,
             NodeTls tls,
             SessionRecorder recorder) {
-        this(vertx, streams, replica, clock, node, addresses, tls, recorder, Patience.USUAL);
+        this(vertx, streams, replica, clock, node, addresses, tls, recorder, SessionTimeouts.DEFAULT);
     }
 
     DataChannels(
@@ -78,15 +78,15 @@ public final class DataChannels implements CommandSessions {
             Function<String, @Nullable String> addresses,
             NodeTls tls,
             SessionRecorder recorder,
-            Patience timeouts) {
+            SessionTimeouts timeouts) {
         this.recorder = recorder;
         this.vertx = vertx;
         this.streams = streams;
         this.node = node;
         this.clock = clock;
-        this.patience = timeouts;
+        this.timeouts = timeouts;
         this.tokens = new SessionTokens(replica, clock, random, TOKEN_LIFETIME);
-        this.neighbours = new Neighbours(vertx, addresses, tls);
+        this.nodeSockets = new NodeSockets(vertx, addresses, tls);
     }
 
     /** The upgrade handlers by path. Tokens replace signatures here. */
@@ -96,16 +96,16 @@ public final class DataChannels implements CommandSessions {
 
     @Override
     public Ticket begin(Order order) {
-        if (sessions.size() >= MOST) {
+        if (sessions.size() >= MAX_SESSIONS) {
             throw ServerException.builder()
                     .statusCode(503)
-                    .message("The node %s has %d sessions already.".formatted(node, MOST))
+                    .message("The node %s has %d sessions already.".formatted(node, MAX_SESSIONS))
                     .build();
         }
         byte[] number = new byte[Long.BYTES];
         random.nextBytes(number);
         String id = "ecs-execute-command-0" + HexFormat.of().formatHex(number) + '-' + node;
-        var streamRequest = new StreamAsk(
+        var streamRequest = new StreamRequest(
                 Kind.EXEC,
                 order.cluster(),
                 order.task().toString(),
@@ -126,7 +126,7 @@ public final class DataChannels implements CommandSessions {
                         ends -> new DataChannel(id, order.command(), clock, ends),
                         () -> streams.call(streamRequest, order.client()),
                         order.logging() == null ? null : recorder.open(id, order.command(), order.logging()),
-                        patience,
+                        timeouts,
                         clock,
                         () -> sessions.remove(id)));
         return resume(id);
@@ -150,7 +150,7 @@ public final class DataChannels implements CommandSessions {
                     .createObjectNode()
                     .put("TokenValue", token)
                     .toString();
-            neighbours
+            nodeSockets
                     .open(holder, resume(session).path())
                     .onSuccess(socket -> socket.writeTextMessage(message).onComplete(_ -> socket.close()))
                     .onFailure(gone -> {});
@@ -170,7 +170,7 @@ public final class DataChannels implements CommandSessions {
             upgrade(request, client -> listen(session, client));
             return;
         }
-        neighbours
+        nodeSockets
                 .open(holder, request.uri())
                 .onSuccess(socket -> {
                     socket.pause();
@@ -192,7 +192,7 @@ public final class DataChannels implements CommandSessions {
     /** Waits for the client's first message, which is its token. */
     private void listen(String session, Peer client) {
         long late = vertx.setTimer(
-                FIRST_WORD_MILLIS, _ -> close(session, client, "The client has not said what it wants."));
+                TOKEN_TIMEOUT_MILLIS, _ -> close(session, client, "The client has not said what it wants."));
         client.socket().exceptionHandler(failure -> {});
         client.socket().closeHandler(closed -> vertx.cancelTimer(late));
         client.socket().textMessageHandler(message -> {
@@ -227,8 +227,8 @@ public final class DataChannels implements CommandSessions {
 
     private void close(String session, Peer client, String why) {
         client.write(
-                open -> open.writeBinaryMessage(Buffer.buffer(DataChannel.lastWord(session, why, clock))),
-                () -> vertx.setTimer(LAST_WORD_MILLIS, read -> client.close(Splice.NORMAL, why)));
+                open -> open.writeBinaryMessage(Buffer.buffer(DataChannel.closeMessage(session, why, clock))),
+                () -> vertx.setTimer(CLOSE_GRACE_MILLIS, read -> client.close(Splice.NORMAL, why)));
         client.run(client.socket()::resume);
     }
 }

@@ -11,13 +11,13 @@ import software.amazon.awssdk.services.ecs.model.ExecuteCommandRequest;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandResponse;
 
 /** Audits a command of the console or of {@code gantry exec} as a call of ExecuteCommand. */
-record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamAsk ask) {
+record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamRequest streamRequest) {
     void opened(Target target) {
         write(
                 ExecuteCommandResponse.builder()
                         .taskArn(target.taskArn())
                         .containerName(target.container())
-                        .interactive(ask.tty())
+                        .interactive(streamRequest.tty())
                         .build(),
                 null);
     }
@@ -27,15 +27,15 @@ record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamAsk a
     }
 
     private void write(@Nullable ExecuteCommandResponse response, Dispatcher.@Nullable Problem problem) {
-        if (ask.kind() != StreamAsk.Kind.EXEC) {
+        if (streamRequest.kind() != StreamRequest.Kind.EXEC) {
             return;
         }
         var request = ExecuteCommandRequest.builder()
-                .cluster(ask.cluster())
-                .task(ask.task())
-                .container(ask.container())
-                .command(ask.command().stream().map(ExecAudit::quoted).collect(Collectors.joining(" ")))
-                .interactive(ask.tty())
+                .cluster(streamRequest.cluster())
+                .task(streamRequest.task())
+                .container(streamRequest.container())
+                .command(streamRequest.command().stream().map(ExecAudit::quoted).collect(Collectors.joining(" ")))
+                .interactive(streamRequest.tty())
                 .build();
         var http = new HttpRequest("GET", "/", null, caller.headers(), new byte[0], caller.remote());
         audit.accept(new Dispatcher.Answered(

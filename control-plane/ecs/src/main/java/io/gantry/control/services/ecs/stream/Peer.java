@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 record Peer(WebSocket socket, Context context, @Nullable String account) {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
     private static final Buffer NOTHING = Buffer.buffer();
-    private static final int LONGEST_REASON = 120;
+    private static final int MAX_REASON_LENGTH = 120;
 
     Peer(WebSocket socket, Context context) {
         this(socket, context, null);
@@ -64,7 +64,7 @@ record Peer(WebSocket socket, Context context, @Nullable String account) {
     void close(short status, String why) {
         run(() -> {
             if (!socket.isClosed()) {
-                String reason = why.substring(0, Math.min(why.length(), LONGEST_REASON));
+                String reason = why.substring(0, Math.min(why.length(), MAX_REASON_LENGTH));
                 socket.close(status, reason)
                         .onFailure(gone -> log.atDebug().setCause(gone).log("already gone"));
                 // A peer that is paused would not be heard closing.

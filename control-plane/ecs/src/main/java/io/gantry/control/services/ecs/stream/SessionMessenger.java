@@ -8,8 +8,8 @@ import io.gantry.control.live.LiveStore;
 import io.gantry.control.live.LiveStore.Notice;
 import io.gantry.control.services.ecs.agent.Sessions;
 
-/** {@link Messenger} by this node's own session, or by a notice to the other nodes. */
-public final class SessionMessenger implements Messenger {
+/** {@link WorkerMessenger} by this node's own session, or by a notice to the other nodes. */
+public final class SessionMessenger implements WorkerMessenger {
     private final Sessions sessions;
     private final LiveStore live;
 
@@ -25,13 +25,13 @@ public final class SessionMessenger implements Messenger {
         WorkerId worker = WorkerId.find(notice.worker());
         if (message != null && worker != null) {
             // Every node gets the notice, but only one has the worker's session.
-            var _ = sessions.tell(worker, message);
+            var _ = sessions.send(worker, message);
         }
     }
 
     @Override
-    public boolean tell(WorkerId worker, GantryStreamMessage message) {
-        return sessions.tell(worker, message).join()
+    public boolean send(WorkerId worker, GantryStreamMessage message) {
+        return sessions.send(worker, message).join()
                 || live.publish(new Notice(worker.toString(), AcsCodec.encode(message)));
     }
 }

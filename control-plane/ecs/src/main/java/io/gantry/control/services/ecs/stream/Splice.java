@@ -15,7 +15,7 @@ import java.util.function.Function;
  * Relays messages between two sockets, with back-pressure: the bytes in flight in one direction stay below
  * {@link #WINDOW_BYTES} plus one message. However the stream ends, both sides get the reason.
  */
-final class Splice implements Carried {
+final class Splice implements ActiveStream {
     static final int WINDOW_BYTES = 512 << 10;
 
     static final short NORMAL = 1000;
@@ -29,13 +29,13 @@ final class Splice implements Carried {
     private final Peer client;
     private final Peer worker;
     private final Duration beat;
-    private final Pulse pulse;
-    private final Consumer<Carried> ended;
+    private final StreamHeartbeat heartbeat;
+    private final Consumer<ActiveStream> ended;
     private final Flow fromClient;
     private final Flow fromWorker;
     private final AtomicBoolean over = new AtomicBoolean();
     private long timer;
-    private volatile boolean said;
+    private volatile boolean endReported;
 
     /**
      * Two paused sockets.
@@ -43,12 +43,12 @@ final class Splice implements Carried {
      * @param beat between pings, which keep idle streams alive; a worker that answers none of three is lost
      * @param ended called once
      */
-    Splice(Vertx vertx, Peer client, Peer worker, Duration beat, Consumer<Carried> ended) {
+    Splice(Vertx vertx, Peer client, Peer worker, Duration beat, Consumer<ActiveStream> ended) {
         this.vertx = vertx;
         this.client = client;
         this.worker = worker;
         this.beat = beat;
-        this.pulse = new Pulse(worker, beat);
+        this.heartbeat = new StreamHeartbeat(worker, beat);
         this.ended = ended;
         fromClient = new Flow(client, worker);
         fromWorker = new Flow(worker, client);
@@ -62,7 +62,7 @@ final class Splice implements Carried {
                 workerLeft();
                 return;
             }
-            worker.socket().pongHandler(pong -> pulse.heard());
+            worker.socket().pongHandler(pong -> heartbeat.heard());
             worker.socket().closeHandler(closed -> workerLeft());
             worker.socket().binaryMessageHandler(this::fromWorker);
             worker.socket().textMessageHandler(this::fromWorker);
@@ -83,22 +83,22 @@ final class Splice implements Carried {
     }
 
     private void fromWorker(Buffer message) {
-        pulse.heard();
+        heartbeat.heard();
         fromWorker.pass(message);
     }
 
     private void fromWorker(String message) {
-        pulse.heard();
+        heartbeat.heard();
         StreamControl control = StreamControl.decode(message);
         if (control instanceof StreamControl.Exit || control instanceof StreamControl.Failure) {
-            said = true;
+            endReported = true;
         }
         fromWorker.pass(message);
     }
 
     private void beat() {
         client.ping();
-        pulse.beat(() -> fromWorker.paused, () -> end(Pulse.SILENT));
+        heartbeat.beat(() -> fromWorker.paused, () -> end(StreamHeartbeat.SILENT));
     }
 
     private void clientLeft() {
@@ -111,7 +111,7 @@ final class Splice implements Carried {
         if (!finish()) {
             return;
         }
-        if (said) {
+        if (endReported) {
             client.close(NORMAL, "");
         } else {
             client.fail(FAILED, "The connection to the worker was lost.");

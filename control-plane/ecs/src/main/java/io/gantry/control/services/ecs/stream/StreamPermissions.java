@@ -15,10 +15,10 @@ final class StreamPermissions {
     private StreamPermissions() {}
 
     /** The action on the task; on the name as given if that names no container. */
-    static List<Permission> of(ClusterState state, StreamAsk request) {
+    static List<Permission> of(ClusterState state, StreamRequest request) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         String cluster = lastPart(request.cluster());
-        String action = request.kind() == StreamAsk.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
+        String action = request.kind() == StreamRequest.Kind.EXEC ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
         String id = lastPart(request.task());
         String container = request.container();
         var tags = new HashMap<String, String>();

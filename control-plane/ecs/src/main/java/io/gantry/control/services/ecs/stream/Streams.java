@@ -18,7 +18,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
+import io.gantry.control.services.ecs.stream.StreamRequest.Kind;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -58,12 +58,12 @@ public final class Streams implements AutoCloseable {
     private final Upgrades upgrades;
     private final Authorizer authorizer;
     private final Replica replica;
-    private final Messenger messenger;
+    private final WorkerMessenger messenger;
     private final Settings settings;
     private final Consumer<Dispatcher.Answered> audit;
     private final RandomGenerator random = new SecureRandom();
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
-    private final Map<Carried, Peer> open = new ConcurrentHashMap<>();
+    private final Map<ActiveStream, Peer> open = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private record Awaited(String account, WorkerId worker, CompletableFuture<Peer> socket) {}
@@ -72,16 +72,16 @@ public final class Streams implements AutoCloseable {
      * The node's address and limits.
      *
      * @param nodeUrl where workers reach this very node
-     * @param most streams of this node at the same time
+     * @param maxStreams streams of this node at the same time
      * @param dialLimit how long a worker may take to dial back
      * @param beat between pings
      */
-    public record Settings(String node, String nodeUrl, int most, Duration dialLimit, Duration beat) {
-        private static final int USUAL_MOST = 200;
+    public record Settings(String node, String nodeUrl, int maxStreams, Duration dialLimit, Duration beat) {
+        private static final int DEFAULT_MAX_STREAMS = 200;
 
         /** Uses the default limits. */
         public Settings(String node, String nodeUrl) {
-            this(node, nodeUrl, USUAL_MOST, Duration.ofSeconds(10), Duration.ofSeconds(20));
+            this(node, nodeUrl, DEFAULT_MAX_STREAMS, Duration.ofSeconds(10), Duration.ofSeconds(20));
         }
     }
 
@@ -91,7 +91,7 @@ public final class Streams implements AutoCloseable {
             Authorizer authorizer,
             ExecutorService virtualThreads,
             Replica replica,
-            Messenger messenger,
+            WorkerMessenger messenger,
             Settings settings,
             Consumer<Dispatcher.Answered> audit) {
         this.audit = audit;
@@ -117,7 +117,7 @@ public final class Streams implements AutoCloseable {
     private void fromClient(Kind kind, HttpServerRequest request) {
         upgrades.open(
                 request,
-                caller -> authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
+                caller -> authorizeAndCall(StreamRequest.of(kind, parameters(request.params())), caller),
                 this::splice,
                 worker -> worker.close(Splice.GOING_AWAY, "the client has left"));
     }
@@ -128,7 +128,7 @@ public final class Streams implements AutoCloseable {
         return parameters;
     }
 
-    private Peer authorizeAndCall(StreamAsk streamRequest, Caller caller) {
+    private Peer authorizeAndCall(StreamRequest streamRequest, Caller caller) {
         var record = new ExecAudit(audit, caller, streamRequest);
         try {
             ClusterState state = visible(fresh(), caller.identity());
@@ -153,16 +153,16 @@ public final class Streams implements AutoCloseable {
     }
 
     /** Has the worker dial back, for a client that is authorized already. Blocks until it has. */
-    Peer call(StreamAsk streamRequest, Identity client) {
+    Peer call(StreamRequest streamRequest, Identity client) {
         return call(streamRequest, Target.of(visible(fresh(), client), streamRequest), client);
     }
 
     /** The same for a controller, which users' streams must not keep from a failover. */
-    Peer call(StreamAsk streamRequest, AccountRegion region) {
+    Peer call(StreamRequest streamRequest, AccountRegion region) {
         return call(streamRequest, Target.of(ClusterState.of(replica.state()).in(region), streamRequest), null);
     }
 
-    private Peer call(StreamAsk streamRequest, Target target, @Nullable Identity client) {
+    private Peer call(StreamRequest streamRequest, Target target, @Nullable Identity client) {
         if (closed) {
             throw closing();
         }
@@ -177,7 +177,7 @@ public final class Streams implements AutoCloseable {
             admit(id, stream);
         }
         try {
-            if (!messenger.tell(target.worker(), order(id, streamRequest, target))) {
+            if (!messenger.send(target.worker(), order(id, streamRequest, target))) {
                 throw new StreamRefused(
                         503,
                         "ServerException",
@@ -223,14 +223,14 @@ public final class Streams implements AutoCloseable {
                 .toList();
         Map<String, Long> held =
                 holders.stream().collect(Collectors.groupingBy(account -> account, Collectors.counting()));
-        if (new FairShare(settings.most(), replica.state().accounts()).room(stream.account(), held) <= 0) {
+        if (new FairShare(settings.maxStreams(), replica.state().accounts()).room(stream.account(), held) <= 0) {
             throw new StreamRefused(
                     503,
                     "LimitExceededException",
-                    holders.size() < settings.most()
+                    holders.size() < settings.maxStreams()
                             ? FairShare.exceeded(stream.account(), "the node's streams")
                             : "The node %s carries %d streams already; end some or ask another node."
-                                    .formatted(settings.node(), settings.most()));
+                                    .formatted(settings.node(), settings.maxStreams()));
         }
         awaited.put(id, stream);
     }
@@ -264,7 +264,7 @@ public final class Streams implements AutoCloseable {
         return HexFormat.of().formatHex(bytes);
     }
 
-    private GantryStreamMessage order(String id, StreamAsk streamRequest, Target target) {
+    private GantryStreamMessage order(String id, StreamRequest streamRequest, Target target) {
         String base = settings.nodeUrl().replaceFirst("/+$", "");
         return new GantryStreamMessage(
                 id,
@@ -290,11 +290,11 @@ public final class Streams implements AutoCloseable {
     /** Relays messages between two paused sockets. */
     void splice(Peer worker, Peer client) {
         var splice = new Splice(vertx, client, worker, settings.beat(), this::ended);
-        carry(splice, worker, splice::start);
+        register(splice, worker, splice::start);
     }
 
     /** Registers a stream until it has {@link #ended}, so that it is counted, and closed with this node. */
-    void carry(Carried stream, Peer worker, Runnable begin) {
+    void register(ActiveStream stream, Peer worker, Runnable begin) {
         open.put(stream, worker);
         begin.run();
         if (closed) {
@@ -302,7 +302,7 @@ public final class Streams implements AutoCloseable {
         }
     }
 
-    void ended(Carried stream) {
+    void ended(ActiveStream stream) {
         open.remove(stream);
     }
 

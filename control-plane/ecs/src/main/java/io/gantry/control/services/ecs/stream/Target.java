@@ -12,7 +12,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Container;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
+import io.gantry.control.services.ecs.stream.StreamRequest.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 record Target(WorkerId worker, String node, String taskArn, String container) {
     private static final int ID_LENGTH = 32;
-    private static final int NAMED_AT_MOST = 5;
+    private static final int MAX_LISTED_MATCHES = 5;
 
     /** Resolves a request, or rejects it with the reason. */
-    static Target of(ClusterState state, StreamAsk request) {
+    static Target of(ClusterState state, StreamRequest request) {
         InstallationIdentity realm = state.realm();
         if (realm == null) {
             throw new StreamRefused(503, "ServerException", "The control plane has no quorum yet. Try again.");
@@ -75,7 +75,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         TaskId from = TaskId.parse(prefix + "0".repeat(ID_LENGTH - prefix.length()));
         List<Task> found = Stream.of(false, true)
                 .flatMap(stopped -> state.tasksIn(cluster, stopped, from).takeWhile(task -> begins(task, prefix)))
-                .limit(NAMED_AT_MOST + 1L)
+                .limit(MAX_LISTED_MATCHES + 1L)
                 .toList();
         if (found.isEmpty()) {
             throw StreamRefused.notFound(
@@ -85,13 +85,13 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         }
         if (found.size() > 1) {
             String ids = found.stream()
-                    .limit(NAMED_AT_MOST)
+                    .limit(MAX_LISTED_MATCHES)
                     .map(task -> task.id().toString())
                     .collect(Collectors.joining(", "));
             throw StreamRefused.conflict(
                     "AmbiguousTaskException",
                     "Several tasks begin with '%s': %s%s"
-                            .formatted(prefix, ids, found.size() > NAMED_AT_MOST ? " and others." : "."));
+                            .formatted(prefix, ids, found.size() > MAX_LISTED_MATCHES ? " and others." : "."));
         }
         return found.getFirst();
     }
@@ -130,7 +130,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         }
     }
 
-    private static Worker worker(ClusterState state, Task task, StreamAsk request) {
+    private static Worker worker(ClusterState state, Task task, StreamRequest request) {
         Worker worker = state.workers().get(task.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             throw StreamRefused.conflict(

@@ -35,20 +35,23 @@ public final class TaskCommands {
     public CompletableFuture<String> run(
             AccountRegion region, Task task, List<String> command, String input, Duration timeout) {
         return open(
-                region, ask(StreamAsk.Kind.EXEC, task, command, null), input.getBytes(StandardCharsets.UTF_8), timeout);
+                region,
+                streamRequest(StreamRequest.Kind.EXEC, task, command, null),
+                input.getBytes(StandardCharsets.UTF_8),
+                timeout);
     }
 
     /** The last lines that the container has written. */
     public CompletableFuture<String> log(AccountRegion region, Task task, int lines, Duration timeout) {
-        return open(region, ask(StreamAsk.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
+        return open(region, streamRequest(StreamRequest.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
     }
 
     /** The same, each with its time in front. */
     public CompletableFuture<String> stampedLog(AccountRegion region, Task task, int lines, Duration timeout) {
         return open(
                 region,
-                new StreamAsk(
-                        StreamAsk.Kind.LOGS,
+                new StreamRequest(
+                        StreamRequest.Kind.LOGS,
                         task.cluster(),
                         task.id().toString(),
                         null,
@@ -77,7 +80,7 @@ public final class TaskCommands {
             try {
                 Streams bound = Objects.requireNonNull(streams, "The node is starting.");
                 opening.complete(TaskChannel.open(
-                        bound.call(ask(StreamAsk.Kind.CALLS, task, List.of(), null), region),
+                        bound.call(streamRequest(StreamRequest.Kind.CALLS, task, List.of(), null), region),
                         () -> bound.isAlive(region, task.id()),
                         () -> channels.remove(task.id(), opening)));
             } catch (RuntimeException unreachable) {
@@ -92,12 +95,14 @@ public final class TaskCommands {
         }
     }
 
-    private static StreamAsk ask(StreamAsk.Kind kind, Task task, List<String> command, @Nullable Integer lines) {
-        return new StreamAsk(
+    private static StreamRequest streamRequest(
+            StreamRequest.Kind kind, Task task, List<String> command, @Nullable Integer lines) {
+        return new StreamRequest(
                 kind, task.cluster(), task.id().toString(), null, command, false, 0, 0, false, lines, null, false);
     }
 
-    private CompletableFuture<String> open(AccountRegion region, StreamAsk request, byte[] input, Duration timeout) {
+    private CompletableFuture<String> open(
+            AccountRegion region, StreamRequest request, byte[] input, Duration timeout) {
         Streams bound = streams;
         if (bound == null) {
             return CompletableFuture.failedFuture(new IOException("The node is starting."));

@@ -221,7 +221,7 @@ class SessionCredentialsTest extends SessionFixture {
         WorkerSession session = open();
         assertThat(pushes()).isEmpty();
         agent.writable = true;
-        session.look();
+        session.reconcile();
         assertThat(pushes()).hasSize(2);
     }
 

@@ -35,8 +35,8 @@ public final class Told {
     /** The desired statuses that a new session would send to an agent. */
     public static Map<TaskId, String> orders(State state, WorkerId worker) {
         WorkerStates states = WorkerStates.of(state, worker);
-        var orders = new Orders();
-        orders.touchAll(states.alive().toList());
+        var orders = new TaskOrderTracker();
+        orders.markAllDirty(states.alive().toList());
         var told = new TreeMap<TaskId, String>();
         orders.next(states).forEach(task -> told.put(task.id(), task.desired().name()));
         return told;

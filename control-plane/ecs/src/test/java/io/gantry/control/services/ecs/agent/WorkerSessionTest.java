@@ -123,7 +123,7 @@ class WorkerSessionTest extends SessionFixture {
         world.time.advance(Duration.ofSeconds(1));
         assertThat(agent.orders()).isEmpty();
         agent.writable = true;
-        session.look();
+        session.reconcile();
         assertThat(agent.orders()).containsExactly("RUNNING " + task);
     }
 

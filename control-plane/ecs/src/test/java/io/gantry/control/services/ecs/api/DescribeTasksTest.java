@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.ecs.model.TaskField;
 
 class DescribeTasksTest {
     private final Office office = new Office().withCluster("demo");
-    private final DescribeTasks.Memory described = new DescribeTasks.Memory();
+    private final DescribeTasks.Cache described = new DescribeTasks.Cache();
 
     /** The answer as its parts make it, which has to be what its model makes. */
     private String described(DescribeTasksRequest request) {

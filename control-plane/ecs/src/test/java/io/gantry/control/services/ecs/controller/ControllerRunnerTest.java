@@ -65,7 +65,7 @@ class ControllerRunnerTest {
                 new LevelKeeper(log, known, () -> common),
                 List.of(new EcsControllers(
                         new ServiceLoop(log, log, world.time, world.ids, world.random),
-                        new SessionPatrol(log, log, world.live, world.time, world.time),
+                        new SessionMonitor(log, log, world.live, world.time, world.time),
                         new FailureDetector(log, log, world.time, world.time),
                         new HookLoop(
                                 log,

@@ -48,7 +48,7 @@ class JobLoopTest {
                         new LevelKeeper(world.log, 1, () -> CompletableFuture.completedFuture(1)),
                         List.of(new EcsControllers(
                                 new ServiceLoop(world.log, world.log, world.time, world.ids, world.random),
-                                new SessionPatrol(world.log, world.log, world.live, world.time, world.time),
+                                new SessionMonitor(world.log, world.log, world.live, world.time, world.time),
                                 new FailureDetector(world.log, world.log, world.time, world.time),
                                 new HookLoop(
                                         world.log,

@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 record Notices(Supplier<ServiceLoop> leader) implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
-        leader.get().touched(DirtyKeys.of(changes));
+        leader.get().markDirty(DirtyKeys.of(changes));
     }
 
     @Override
     public void restored(State state) {
-        leader.get().touchedAll();
+        leader.get().markAllDirty();
     }
 }

@@ -153,7 +153,7 @@ public final class Audit {
         assertThat(used.fitsIn(worker.total()))
                 .as("%s on %s", used, worker.total())
                 .isTrue();
-        assertThat(CustomAttributes.count(worker.attributes())).isLessThanOrEqualTo(CustomAttributes.MOST);
+        assertThat(CustomAttributes.count(worker.attributes())).isLessThanOrEqualTo(CustomAttributes.MAX_COUNT);
         assertThat(worker.connected() && worker.lost()).isFalse();
         assertThat(alive.stream().filter(Task::lost))
                 .as("nothing is lost on a worker that is connected")
@@ -206,7 +206,7 @@ public final class Audit {
                 .flatMap(each -> Stream.ofNullable(each.set()))
                 .toList();
         assertThat(sets).hasSize(service.external() ? service.deployments().size() : 0);
-        assertThat(sets).hasSizeLessThanOrEqualTo(TaskSet.MOST);
+        assertThat(sets).hasSizeLessThanOrEqualTo(TaskSet.MAX_PER_SERVICE);
         assertThat(sets.stream().filter(TaskSet::primary)).hasSizeLessThanOrEqualTo(1);
         for (Deployment deployment : service.deployments()) {
             TaskSet set = deployment.set();

@@ -24,7 +24,7 @@ final class ManagedAudit {
         assertThat(state.managed().daemons().values().map(ManagedDaemon::key))
                 .containsAll(tasks.stream().map(Task::service).toList());
         state.managed().daemons().forEach((key, daemon) -> check(state, key, daemon));
-        state.managed().posts().forEach((key, post) -> {
+        state.managed().instanceStates().forEach((key, post) -> {
             assertThat(post.idle()).isFalse();
             assertThat(state.managed().daemons().get(key.daemon()))
                     .as("posts are of daemons")

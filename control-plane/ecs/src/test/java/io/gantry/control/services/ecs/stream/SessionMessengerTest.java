@@ -29,10 +29,10 @@ final class SessionMessengerTest {
             world.live.subscribe(notices::add);
             var worker = world.worker();
 
-            assertThat(messenger.tell(worker, order())).isTrue();
+            assertThat(messenger.send(worker, order())).isTrue();
             assertThat(notices).containsExactly(new Notice(worker.toString(), AcsCodec.encode(order())));
             world.live.setJoined(false);
-            assertThat(messenger.tell(worker, order())).isFalse();
+            assertThat(messenger.send(worker, order())).isFalse();
         }
     }
 }

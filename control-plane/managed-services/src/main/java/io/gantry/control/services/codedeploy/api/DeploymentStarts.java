@@ -79,7 +79,7 @@ record DeploymentStarts(HookTargets hooks) {
             DeploymentGroupInfo group,
             RevisionLocation revision) {
         require(
-                Members.isNothing(request.targetInstances()),
+                Members.isEmpty(request.targetInstances()),
                 "InvalidTargetInstances",
                 "targetInstances does not apply to ECS.");
         require(

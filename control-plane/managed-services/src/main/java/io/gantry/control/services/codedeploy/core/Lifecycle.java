@@ -196,7 +196,7 @@ final class Lifecycle {
                 return false;
             }
         }
-        return service().deployments().size() < TaskSet.MOST
+        return service().deployments().size() < TaskSet.MAX_PER_SERVICE
                 && ClusterState.of(tx.before())
                         .aliveOf(plan.service())
                         .noneMatch(task -> task.wanted() && task.deployment() != original);

@@ -2,9 +2,9 @@ package io.gantry.control.services.ecs.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.services.ecs.core.event.EcsEvent;
 import io.gantry.control.services.ecs.core.event.EventDeriver;
 import io.gantry.control.services.ecs.core.event.EventId;
-import io.gantry.control.services.ecs.core.event.Happening;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class AwsvpcStatusTest extends AwsvpcFixture {
         step.run();
         var after = office.log.ecs();
         for (var happening : EventDeriver.between(before, after)) {
-            if (happening instanceof Happening.TaskChanged) {
+            if (happening instanceof EcsEvent.TaskChanged) {
                 var event = new EventForm(after).of(new EventId(after.sequence(), 0), happening);
                 var detail = JsonMapper.shared().readTree(event.json()).path("detail");
                 events.add(detail.path("version")

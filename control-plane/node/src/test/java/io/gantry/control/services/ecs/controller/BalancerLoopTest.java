@@ -20,7 +20,6 @@ import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
@@ -34,7 +33,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 
 /** The placement of balancers and the health of their targets, with workers that only register. */
-@Tag("not-quick")
 final class BalancerLoopTest {
     private final TestNode node = new TestNode();
     private final EcsClient ecs = node.client(EcsClient.builder());

@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.World;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
-import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
+import io.gantry.control.services.ecs.stream.StreamRequest.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +20,7 @@ final class TargetTest {
     private final World world = new World();
     private final WorkerId worker = Site.worker(world, GantryStreamMessage.CAPABILITY);
 
-    private static StreamAsk ask(Kind kind, String... parameters) {
+    private static StreamRequest ask(Kind kind, String... parameters) {
         Map<String, List<String>> all = new TreeMap<>();
         all.put("cluster", List.of(World.CLUSTER));
         if (kind == Kind.EXEC) {
@@ -29,7 +29,7 @@ final class TargetTest {
         for (int i = 0; i < parameters.length; i += 2) {
             all.put(parameters[i], List.of(parameters[i + 1]));
         }
-        return StreamAsk.of(kind, all);
+        return StreamRequest.of(kind, all);
     }
 
     private String refusal(Kind kind, String... parameters) {

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class DockerConfigs {
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final String ENGINE_API_VERSION = "1.19";
+    private static final String DOCKER_API_VERSION = "1.19";
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final long BYTES_PER_MIB = 1L << 20;
 
@@ -38,7 +38,7 @@ final class DockerConfigs {
 
     DockerConfig config() {
         return new DockerConfig(
-                ENGINE_API_VERSION, container().toString(), hostConfig().toString());
+                DOCKER_API_VERSION, container().toString(), hostConfig().toString());
     }
 
     private ObjectNode container() {

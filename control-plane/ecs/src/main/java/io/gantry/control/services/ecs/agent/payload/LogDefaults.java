@@ -21,7 +21,7 @@ public final class LogDefaults {
     private static final String MODE = "mode";
     private static final String NON_BLOCKING = "non-blocking";
     private static final String BUFFER = "max-buffer-size";
-    private static final String STANDARD_BUFFER = "10m";
+    private static final String DEFAULT_BUFFER_SIZE = "10m";
 
     private LogDefaults() {}
 
@@ -49,7 +49,7 @@ public final class LogDefaults {
         Map<String, String> options = new HashMap<>(logging.options());
         options.put(MODE, mode);
         if (mode.equals(NON_BLOCKING)) {
-            options.putIfAbsent(BUFFER, STANDARD_BUFFER);
+            options.putIfAbsent(BUFFER, DEFAULT_BUFFER_SIZE);
         }
         return definition.toBuilder()
                 .logConfiguration(logging.toBuilder().options(options).build())

@@ -15,8 +15,8 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.EffectiveTaskDefinition;
 import io.gantry.control.services.ecs.core.state.FargateConfinement;
-import io.gantry.control.services.ecs.core.state.Overridden;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -114,7 +114,7 @@ public final class Payloads {
 
     private AcsTask run(
             Task task, TaskDefinitionRow row, Map<String, String> digests, List<AcsTask.Attachment> endpoints) {
-        TaskDefinition definition = Overridden.definition(row.definition(), task.overrides());
+        TaskDefinition definition = EffectiveTaskDefinition.definition(row.definition(), task.overrides());
         return AcsTask.run(
                         arn(task),
                         row.definition().family(),

@@ -111,7 +111,7 @@ public final class Telemetry {
                 yield new AckPublishHealth("ok");
             }
             case PublishInstanceStatusRequest status -> {
-                MachineHealth health = MachineParts.health(status.statuses(), clock.nowMillis());
+                MachineHealth health = InstanceStatuses.health(status.statuses(), clock.nowMillis());
                 impairments.report(replica.state(), from.namespace(), from.worker(), health);
                 live.health(from.worker(), health);
                 yield new AckPublishInstanceStatus("ok");

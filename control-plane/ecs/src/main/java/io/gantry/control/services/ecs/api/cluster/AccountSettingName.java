@@ -31,14 +31,14 @@ public enum AccountSettingName {
     TASK_ARNS("taskLongArnFormat", "enabled", "disabled");
 
     private final String text;
-    private final String standard;
+    private final String defaultValue;
 
     @SuppressWarnings("ImmutableEnumChecker") // made by List.of
     private final List<String> others;
 
     AccountSettingName(String text, String defaultValue, String... others) {
         this.text = text;
-        this.standard = defaultValue;
+        this.defaultValue = defaultValue;
         this.others = List.of(others);
     }
 
@@ -68,11 +68,11 @@ public enum AccountSettingName {
         if (isManaged()) {
             throw ApiErrors.invalid("The account setting " + text + " is read-only, as Amazon GuardDuty manages it.");
         }
-        if (!value.equals(standard) && !others.contains(value)) {
+        if (!value.equals(defaultValue) && !others.contains(value)) {
             throw ApiErrors.invalid("Invalid setting 'value'");
         }
         boolean format = this == CONTAINER_INSTANCE_ARNS || this == SERVICE_ARNS || this == TASK_ARNS;
-        if (format && !value.equals(standard)) {
+        if (format && !value.equals(defaultValue)) {
             throw ApiErrors.invalid("You can no longer disable Long Arn settings");
         }
     }
@@ -84,6 +84,6 @@ public enum AccountSettingName {
             return own.value();
         }
         var common = state.accountSettings().get(new AccountSetting.Key(root, text));
-        return common == null ? standard : common.value();
+        return common == null ? defaultValue : common.value();
     }
 }

@@ -34,10 +34,10 @@ public final class AccountSettings {
     private static final int PAGE = 10;
     private static final Pattern PRINCIPAL = Pattern.compile("root|(user|role)/\\S{1,512}");
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public AccountSettings(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public ListAccountSettingsResponse list(ListAccountSettingsRequest request) {
@@ -47,7 +47,7 @@ public final class AccountSettings {
             throw ApiErrors.invalid("You must specify a name to filter by value.");
         }
         boolean effective = Boolean.TRUE.equals(request.effectiveSettings());
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         String principal = principal(names, request.principalArn());
         var pages = Pages.of(
                 ApiErrors::invalid,
@@ -56,7 +56,7 @@ public final class AccountSettings {
                 request.maxResults(),
                 request.nextToken(),
                 List.of("A", principal, effective, String.valueOf(name), String.valueOf(request.value())));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String last = pages.last(text -> text);
         Stream<Setting> rows = Arrays.stream(AccountSettingName.values())
                 .filter(each -> only == null || each == only)
@@ -76,7 +76,7 @@ public final class AccountSettings {
     }
 
     public PutAccountSettingResponse put(PutAccountSettingRequest request) {
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         String principal = principal(names, request.principalArn());
         return PutAccountSettingResponse.builder()
                 .setting(put(names, request.nameAsString(), request.value(), principal))
@@ -84,7 +84,7 @@ public final class AccountSettings {
     }
 
     public PutAccountSettingDefaultResponse putDefault(PutAccountSettingDefaultRequest request) {
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         return PutAccountSettingDefaultResponse.builder()
                 .setting(put(names, request.nameAsString(), request.value(), names.root()))
                 .build();
@@ -98,18 +98,18 @@ public final class AccountSettings {
             throw ApiErrors.invalid("The account setting " + name.text() + " can only be set for the root user.");
         }
         var key = new AccountSetting.Key(principal, name.text());
-        quorum.accept(new ClusterCommand.PutAccountSetting(new AccountSetting(key, chosen)));
+        log.accept(new ClusterCommand.PutAccountSetting(new AccountSetting(key, chosen)));
         return setting(name, chosen, principal);
     }
 
     /** Returns the setting that is effective for the principal afterwards. */
     public DeleteAccountSettingResponse delete(DeleteAccountSettingRequest request) {
         AccountSettingName name = AccountSettingName.of(required("name", request.nameAsString()));
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         String principal = principal(names, request.principalArn());
-        quorum.accept(new ClusterCommand.DeleteAccountSetting(new AccountSetting.Key(principal, name.text())));
+        log.accept(new ClusterCommand.DeleteAccountSetting(new AccountSetting.Key(principal, name.text())));
         return DeleteAccountSettingResponse.builder()
-                .setting(effective(quorum.state(), names, name, principal))
+                .setting(effective(log.state(), names, name, principal))
                 .build();
     }
 

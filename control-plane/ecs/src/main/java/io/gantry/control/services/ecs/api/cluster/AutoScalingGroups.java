@@ -20,10 +20,10 @@ import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
  * shown, and settings that would act on it are rejected.
  */
 final class AutoScalingGroups {
-    private static final int MOST_PERCENT = 100;
-    private static final int MOST_STEP = 10_000;
-    private static final int MOST_WARMUP_SECONDS = 10_000;
-    private static final int WARMUP_SECONDS = 300;
+    private static final int MAX_TARGET_CAPACITY = 100;
+    private static final int MAX_STEP_SIZE = 10_000;
+    private static final int MAX_WARMUP_SECONDS = 10_000;
+    private static final int DEFAULT_WARMUP_SECONDS = 300;
 
     private AutoScalingGroups() {}
 
@@ -48,10 +48,10 @@ final class AutoScalingGroups {
                         given.managedDraining(), group == null ? ManagedDraining.DISABLED : ManagedDraining.ENABLED))
                 .managedScaling(ManagedScaling.builder()
                         .status(Objects.requireNonNullElse(scaling.status(), ManagedScalingStatus.DISABLED))
-                        .targetCapacity(or(scaling.targetCapacity(), MOST_PERCENT))
+                        .targetCapacity(or(scaling.targetCapacity(), MAX_TARGET_CAPACITY))
                         .minimumScalingStepSize(or(scaling.minimumScalingStepSize(), 1))
-                        .maximumScalingStepSize(or(scaling.maximumScalingStepSize(), MOST_STEP))
-                        .instanceWarmupPeriod(or(scaling.instanceWarmupPeriod(), WARMUP_SECONDS))
+                        .maximumScalingStepSize(or(scaling.maximumScalingStepSize(), MAX_STEP_SIZE))
+                        .instanceWarmupPeriod(or(scaling.instanceWarmupPeriod(), DEFAULT_WARMUP_SECONDS))
                         .build())
                 .build();
     }
@@ -108,10 +108,10 @@ final class AutoScalingGroups {
 
     private static void check(ManagedScaling scaling) {
 
-        within("targetCapacity", scaling.targetCapacity(), 1, MOST_PERCENT);
-        within("minimumScalingStepSize", scaling.minimumScalingStepSize(), 1, MOST_STEP);
-        within("maximumScalingStepSize", scaling.maximumScalingStepSize(), 1, MOST_STEP);
-        within("instanceWarmupPeriod", scaling.instanceWarmupPeriod(), 0, MOST_WARMUP_SECONDS);
+        within("targetCapacity", scaling.targetCapacity(), 1, MAX_TARGET_CAPACITY);
+        within("minimumScalingStepSize", scaling.minimumScalingStepSize(), 1, MAX_STEP_SIZE);
+        within("maximumScalingStepSize", scaling.maximumScalingStepSize(), 1, MAX_STEP_SIZE);
+        within("instanceWarmupPeriod", scaling.instanceWarmupPeriod(), 0, MAX_WARMUP_SECONDS);
     }
 
     private static RuntimeException unsupported(String member, Object value) {

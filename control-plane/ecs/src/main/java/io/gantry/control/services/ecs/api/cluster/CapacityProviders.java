@@ -43,24 +43,23 @@ import software.amazon.awssdk.services.ecs.model.UpdateCapacityProviderResponse;
  */
 public final class CapacityProviders {
     private static final int PAGE = 10;
-    private static final int MOST_DESCRIBED = 100;
-    private static final int MOST_OF_CLUSTER = 20;
+    private static final int MAX_DESCRIBED = 100;
+    private static final int MAX_PER_CLUSTER = 20;
     private static final List<String> RESERVED = List.of("aws", "ecs", "fargate");
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public CapacityProviders(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public CreateCapacityProviderResponse create(CreateCapacityProviderRequest request) {
         checkName(request.name());
         AutoScalingGroupProvider group = request.autoScalingGroupProvider();
-        quorum.accept(new ClusterCommand.CreateCapacityProvider(
+        log.accept(new ClusterCommand.CreateCapacityProvider(
                 software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
                         .name(request.name())
-                        .autoScalingGroupProvider(
-                                group == null ? null : AutoScalingGroups.complete(quorum.fresh(), group))
+                        .autoScalingGroupProvider(group == null ? null : AutoScalingGroups.complete(log.fresh(), group))
                         .tags(Tags.checked(request.tags(), GantryTag.Place.CAPACITY_PROVIDER))
                         .build()));
         return CreateCapacityProviderResponse.builder()
@@ -80,7 +79,7 @@ public final class CapacityProviders {
     }
 
     private software.amazon.awssdk.services.ecs.model.CapacityProvider view(String name, boolean tagged) {
-        var found = new CapacityProviderView(quorum.state()).of(name, tagged);
+        var found = new CapacityProviderView(log.state()).of(name, tagged);
         if (found == null) {
             throw ApiErrors.client(
                     "The specified capacity provider does not exist. Specify a valid name or ARN" + " and try again.");
@@ -93,8 +92,8 @@ public final class CapacityProviders {
         if (request.autoScalingGroupProvider() == null) {
             throw ApiErrors.invalid("autoScalingGroupProvider can not be null.");
         }
-        quorum.accept(new ClusterCommand.UpdateCapacityProvider(
-                name, AutoScalingGroups.checked(quorum.fresh(), name, request.autoScalingGroupProvider())));
+        log.accept(new ClusterCommand.UpdateCapacityProvider(
+                name, AutoScalingGroups.checked(log.fresh(), name, request.autoScalingGroupProvider())));
         return UpdateCapacityProviderResponse.builder()
                 .capacityProvider(view(name, true))
                 .build();
@@ -102,14 +101,14 @@ public final class CapacityProviders {
 
     public DeleteCapacityProviderResponse delete(DeleteCapacityProviderRequest request) {
         String name = changeable(request.capacityProvider());
-        quorum.accept(new ClusterCommand.DeleteCapacityProvider(name));
+        log.accept(new ClusterCommand.DeleteCapacityProvider(name));
         return DeleteCapacityProviderResponse.builder()
                 .capacityProvider(view(name, true))
                 .build();
     }
 
     private String changeable(String given) {
-        String name = new Refs(EcsArns.of(quorum.state())).capacityProvider(given);
+        String name = new Refs(EcsArns.of(log.state())).capacityProvider(given);
         if (Capacity.isFargate(name)) {
             throw ApiErrors.client(
                     "The specified capacity provider is reserved and cannot be changed or deleted: " + name);
@@ -118,10 +117,10 @@ public final class CapacityProviders {
     }
 
     public DescribeCapacityProvidersResponse describe(DescribeCapacityProvidersRequest request) {
-        if (request.capacityProviders().size() > MOST_DESCRIBED) {
+        if (request.capacityProviders().size() > MAX_DESCRIBED) {
             throw ApiErrors.invalid("Capacity providers cannot have more than 100 elements.");
         }
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         Cluster cluster = request.cluster() == null ? null : refs.cluster(state, request.cluster());
         return request.capacityProviders().isEmpty() ? all(request, state, cluster) : some(request, state, cluster);
@@ -189,14 +188,14 @@ public final class CapacityProviders {
     }
 
     public PutClusterCapacityProvidersResponse put(PutClusterCapacityProvidersRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String name =
                 new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
-        quorum.accept(new ClusterCommand.SetClusterCapacity(
+        log.accept(new ClusterCommand.SetClusterCapacity(
                 name,
                 checked(request.capacityProviders()),
                 CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy())));
-        ClusterState after = quorum.state();
+        ClusterState after = log.state();
         Cluster cluster = after.clusters().get(name);
         if (cluster == null) {
             throw ApiErrors.noCluster();
@@ -208,7 +207,7 @@ public final class CapacityProviders {
 
     /** Validates a cluster's list of providers; their existence is validated at apply. */
     static List<String> checked(List<String> providers) {
-        if (providers.size() > MOST_OF_CLUSTER) {
+        if (providers.size() > MAX_PER_CLUSTER) {
             throw ApiErrors.invalid("A cluster can have up to 20 capacity providers.");
         }
         if (new HashSet<>(providers).size() < providers.size()) {

@@ -34,33 +34,33 @@ import software.amazon.awssdk.services.ecs.model.UpdateClusterSettingsResponse;
 
 /** The operations on clusters. */
 public final class Clusters {
-    private static final int MOST_DESCRIBED = 100;
+    private static final int MAX_DESCRIBED = 100;
     private static final int PAGE = 100;
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public Clusters(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public CreateClusterResponse create(CreateClusterRequest request) {
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         String name = new Refs(names).clusterName(request.clusterName());
         if (!Refs.NAME.matcher(name).matches()) {
             throw ApiErrors.invalid("Cluster names can have up to 255 letters, numbers, underscores and hyphens.");
         }
-        quorum.accept(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
+        log.accept(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
                 .clusterName(name)
                 .settings(settings(names, request))
-                .serviceConnectDefaults(Namespaces.defaults(quorum, request.serviceConnectDefaults()))
+                .serviceConnectDefaults(Namespaces.defaults(log, request.serviceConnectDefaults()))
                 .configuration(ClusterRules.configuration(
-                        request.configuration(), () -> quorum.fresh().level()))
+                        request.configuration(), () -> log.fresh().level()))
                 .capacityProviders(CapacityProviders.checked(request.capacityProviders()))
                 .defaultCapacityProviderStrategy(
                         CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy()))
                 .tags(Tags.checked(request.tags(), GantryTag.Place.CLUSTER))
                 .build()));
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         Cluster created = state.clusters().get(name);
         if (created == null) {
             throw ApiErrors.noCluster();
@@ -74,16 +74,16 @@ public final class Clusters {
     private List<ClusterSetting> settings(EcsArns names, CreateClusterRequest request) {
         return request.settings().isEmpty()
                 ? List.of(ClusterRules.insights(
-                        AccountSettingName.CONTAINER_INSIGHTS.effective(quorum.fresh(), names.root(), names.root())))
+                        AccountSettingName.CONTAINER_INSIGHTS.effective(log.fresh(), names.root(), names.root())))
                 : ClusterRules.settings(request.settings());
     }
 
     public UpdateClusterResponse update(UpdateClusterRequest request) {
 
         var change = software.amazon.awssdk.services.ecs.model.Cluster.builder()
-                .serviceConnectDefaults(Namespaces.defaults(quorum, request.serviceConnectDefaults()))
+                .serviceConnectDefaults(Namespaces.defaults(log, request.serviceConnectDefaults()))
                 .configuration(ClusterRules.configuration(
-                        request.configuration(), () -> quorum.fresh().level()));
+                        request.configuration(), () -> log.fresh().level()));
         if (!request.settings().isEmpty()) {
             change.settings(ClusterRules.settings(request.settings()));
         }
@@ -106,9 +106,9 @@ public final class Clusters {
 
     private software.amazon.awssdk.services.ecs.model.Cluster updated(
             String given, software.amazon.awssdk.services.ecs.model.Cluster change) {
-        String name = new Refs(EcsArns.of(quorum.state())).clusterName(given);
-        quorum.accept(new ClusterCommand.UpdateCluster(name, change));
-        ClusterState state = quorum.state();
+        String name = new Refs(EcsArns.of(log.state())).clusterName(given);
+        log.accept(new ClusterCommand.UpdateCluster(name, change));
+        ClusterState state = log.state();
         Cluster cluster = state.clusters().get(name);
         if (cluster == null) {
             throw ApiErrors.noCluster();
@@ -117,10 +117,10 @@ public final class Clusters {
     }
 
     public DeleteClusterResponse delete(DeleteClusterRequest request) {
-        var refs = new Refs(EcsArns.of(quorum.state()));
+        var refs = new Refs(EcsArns.of(log.state()));
         String name = refs.clusterName(request.cluster());
-        quorum.accept(new ClusterCommand.DeleteCluster(name));
-        ClusterState state = quorum.state();
+        log.accept(new ClusterCommand.DeleteCluster(name));
+        ClusterState state = log.state();
         Cluster deleted = state.clusters().get(name);
         if (deleted == null) {
             throw ApiErrors.noCluster();
@@ -131,10 +131,10 @@ public final class Clusters {
     }
 
     public DescribeClustersResponse describe(DescribeClustersRequest request) {
-        if (request.clusters().size() > MOST_DESCRIBED) {
+        if (request.clusters().size() > MAX_DESCRIBED) {
             throw ApiErrors.invalid("Clusters cannot have more than 100 elements.");
         }
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         var view = new ClusterView(state);
@@ -159,7 +159,7 @@ public final class Clusters {
 
     public ListClustersResponse list(ListClustersRequest request) {
         var pages = Pages.of(ApiErrors::invalid, PAGE, PAGE, request.maxResults(), request.nextToken(), List.of("C"));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         String last = pages.last(name -> name);
         var active = state.clusters()

@@ -24,8 +24,8 @@ import software.amazon.awssdk.services.servicediscovery.model.Namespace;
 
 /** The Cloud Map namespaces that ECS requests name for Service Connect. */
 public final class Namespaces {
-    private static final int PAGE = 10;
-    private static final int LARGEST_PAGE = 100;
+    private static final int DEFAULT_PAGE_SIZE = 10;
+    private static final int MAX_PAGE_SIZE = 100;
     private static final Pattern NAME = Pattern.compile("[^<>\"/]{1,1024}");
     private static final Pattern RESOURCE = Pattern.compile("namespace/[A-Za-z0-9-]{1,64}");
 
@@ -34,8 +34,8 @@ public final class Namespaces {
     public static ListServicesByNamespaceResponse services(EcsRequest log, ListServicesByNamespaceRequest request) {
         var pages = Pages.of(
                 ApiErrors::invalid,
-                PAGE,
-                LARGEST_PAGE,
+                DEFAULT_PAGE_SIZE,
+                MAX_PAGE_SIZE,
                 request.maxResults(),
                 request.nextToken(),
                 List.of("N", request.namespace()));

@@ -41,7 +41,7 @@ public record ApiContext(
             state = EcsRequest.reading(this, caller).fresh();
         }
         if (state.realm() == null) {
-            throw ApiErrors.unfounded();
+            throw ApiErrors.notInitialized();
         }
         AccountRegion chosen = Callers.namespace(state.state(), caller.identity());
         return state.isHome(chosen) ? this : in(chosen);
@@ -52,7 +52,7 @@ public record ApiContext(
     }
 
     /** The same context, with commands applied only to a copy of the state. */
-    public ApiContext in(Draft draft) {
+    public ApiContext in(DryRunLog draft) {
         return on(draft, draft, observations);
     }
 

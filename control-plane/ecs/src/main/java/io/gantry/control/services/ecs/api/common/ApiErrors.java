@@ -85,7 +85,7 @@ public final class ApiErrors {
     }
 
     /** For a node that does not know the installation's identity yet. */
-    static EcsException unfounded() {
+    static EcsException notInitialized() {
         return unavailable("The installation has not been founded yet.");
     }
 

@@ -14,9 +14,9 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_CapacityProviderStrategyItem.html">CapacityProviderStrategyItem</a>
  */
 public final class CapacityStrategyRules {
-    private static final int MOST_ITEMS = 20;
-    private static final int MOST_BASE = 100_000;
-    private static final int MOST_WEIGHT = 1_000;
+    private static final int MAX_ITEMS = 20;
+    private static final int MAX_BASE = 100_000;
+    private static final int MAX_WEIGHT = 1_000;
 
     private CapacityStrategyRules() {}
 
@@ -52,7 +52,7 @@ public final class CapacityStrategyRules {
         if (items.isEmpty()) {
             return List.of();
         }
-        if (items.size() > MOST_ITEMS) {
+        if (items.size() > MAX_ITEMS) {
             throw ApiErrors.invalid("A capacity provider strategy can have up to 20 capacity providers.");
         }
         Set<String> names = new HashSet<>();
@@ -72,10 +72,10 @@ public final class CapacityStrategyRules {
         if (item.capacityProvider() == null || item.capacityProvider().isBlank()) {
             throw ApiErrors.invalid("A capacity provider strategy must name capacity providers.");
         }
-        if (item.base() != null && (item.base() < 0 || item.base() > MOST_BASE)) {
+        if (item.base() != null && (item.base() < 0 || item.base() > MAX_BASE)) {
             throw ApiErrors.invalid("The base value must be between 0 and 100000.");
         }
-        if (item.weight() != null && (item.weight() < 0 || item.weight() > MOST_WEIGHT)) {
+        if (item.weight() != null && (item.weight() < 0 || item.weight() > MAX_WEIGHT)) {
             throw ApiErrors.invalid("The weight value must be between 0 and 1000.");
         }
     }

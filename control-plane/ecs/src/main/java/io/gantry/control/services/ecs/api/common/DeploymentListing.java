@@ -17,9 +17,9 @@ import software.amazon.awssdk.services.ecs.model.CreatedAt;
  */
 public record DeploymentListing(
         List<String> statuses, @Nullable CreatedAt created) {
-    private static final int PAGE = 20;
-    private static final int LARGEST_PAGE = 100;
-    private static final int MOST_DESCRIBED = 20;
+    private static final int DEFAULT_PAGE_SIZE = 20;
+    private static final int MAX_PAGE_SIZE = 100;
+    private static final int MAX_DESCRIBED = 20;
 
     /** The sort key of a deployment, which is also the cursor of a page. */
     public record Position(long createdAtMillis, String id) implements Comparable<Position> {
@@ -47,8 +47,8 @@ public record DeploymentListing(
         if (given.isEmpty()) {
             throw ApiErrors.invalid(member + " cannot be empty.");
         }
-        if (given.size() > MOST_DESCRIBED) {
-            throw ApiErrors.invalid(member + " cannot have more than " + MOST_DESCRIBED + " elements.");
+        if (given.size() > MAX_DESCRIBED) {
+            throw ApiErrors.invalid(member + " cannot have more than " + MAX_DESCRIBED + " elements.");
         }
     }
 
@@ -68,8 +68,8 @@ public record DeploymentListing(
             Function<R, String> status) {
         var pages = Pages.of(
                 ApiErrors::invalid,
-                PAGE,
-                LARGEST_PAGE,
+                DEFAULT_PAGE_SIZE,
+                MAX_PAGE_SIZE,
                 maxResults,
                 nextToken,
                 List.of(kind, owner, statuses, String.valueOf(created)));

@@ -16,7 +16,7 @@ public record EcsArns(InstallationIdentity realm) {
     public static EcsArns of(ClusterState state) {
         InstallationIdentity realm = state.realm();
         if (realm == null) {
-            throw ApiErrors.unfounded();
+            throw ApiErrors.notInitialized();
         }
         return new EcsArns(realm);
     }

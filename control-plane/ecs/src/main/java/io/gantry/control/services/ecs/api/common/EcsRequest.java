@@ -93,7 +93,7 @@ public final class EcsRequest {
     }
 
     /** As {@link #commit}, but the caller does not become the service's launching principal. */
-    public Reply commitKeepingLauncher(Command command) {
+    public Reply commitKeepingLaunchingPrincipal(Command command) {
         return withinQuotas(log.commitUnconditionally(idempotent(command)));
     }
 

@@ -39,12 +39,12 @@ public final class JobRules {
     }
 
     /** Rejects job tags in an operation other than RunTask, where they would have no effect. */
-    public static void refused(List<Tag> tags, String operation) {
-        tags.forEach(tag -> refuseKey(String.valueOf(tag.key()), operation));
+    public static void rejectJobTags(List<Tag> tags, String operation) {
+        tags.forEach(tag -> rejectJobTagKey(String.valueOf(tag.key()), operation));
     }
 
-    public static void refuseKey(String key, String operation) {
-        if (JobTags.ASKED.contains(key) || JobTags.TOLD.contains(key)) {
+    public static void rejectJobTagKey(String key, String operation) {
+        if (JobTags.USER_KEYS.contains(key) || JobTags.SYSTEM_KEYS.contains(key)) {
             throw ApiErrors.invalid("The tag %s is only for RunTask: %s cannot act on it.".formatted(key, operation));
         }
     }

@@ -19,14 +19,14 @@ public final class Members {
      *
      * @param path what stands before the member's name in the error, such as {@code overrides.}
      */
-    public static void refuseAllBut(
+    public static void rejectAllBut(
             Set<String> supported, @Nullable SdkPojo owner, String path, Function<String, EcsException> error) {
         if (owner == null) {
             return;
         }
         for (SdkField<?> field : owner.sdkFields()) {
             String name = field.locationName();
-            if (!supported.contains(name) && !isNothing(field.getValueOrDefault(owner))) {
+            if (!supported.contains(name) && !isEmpty(field.getValueOrDefault(owner))) {
                 throw unsupported(path + name, error);
             }
         }
@@ -42,14 +42,14 @@ public final class Members {
     }
 
     /** Whether a value is empty, such as false or a structure without any members. */
-    public static boolean isNothing(@Nullable Object value) {
+    public static boolean isEmpty(@Nullable Object value) {
         return RequestMembers.isEmpty(value);
     }
 
     /** Throws if one of these members is set. */
     public static void reject(SdkPojo owner, String path, Function<String, EcsException> error, String... names) {
         for (String name : names) {
-            if (!isNothing(RequestMembers.valueOf(owner, name))) {
+            if (!isEmpty(RequestMembers.valueOf(owner, name))) {
                 throw unsupported(path + name, error);
             }
         }

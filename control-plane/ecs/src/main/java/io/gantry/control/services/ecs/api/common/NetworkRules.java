@@ -33,7 +33,7 @@ public final class NetworkRules {
             TaskDefinition definition,
             CapacityChoice capacity) {
         if (definition.networkMode() != NetworkMode.AWSVPC) {
-            if (!Members.isNothing(given)) {
+            if (!Members.isEmpty(given)) {
                 throw ApiErrors.invalid(
                         "Network Configuration is not valid for the given networkMode of this task definition.");
             }

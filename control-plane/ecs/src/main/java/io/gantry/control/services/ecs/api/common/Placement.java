@@ -19,8 +19,8 @@ public final class Placement {
     private static final Set<String> LAUNCH_TYPES = Set.of("EC2", "FARGATE", "EXTERNAL");
 
     private static final String DEFAULT_LAUNCH_TYPE = "EC2";
-    private static final int MOST_STRATEGIES = 5;
-    private static final int MOST_CONSTRAINTS = 10;
+    private static final int MAX_STRATEGIES = 5;
+    private static final int MAX_CONSTRAINTS = 10;
 
     private Placement() {}
 
@@ -56,7 +56,7 @@ public final class Placement {
 
     /** Validates the placement constraints of a task definition: only {@code memberOf}, as in ECS. */
     public static void checkOwn(List<TaskDefinitionPlacementConstraint> constraints) {
-        if (constraints.size() > MOST_CONSTRAINTS) {
+        if (constraints.size() > MAX_CONSTRAINTS) {
             throw ApiErrors.client("There can be at most 10 placement constraints.");
         }
         for (TaskDefinitionPlacementConstraint constraint : constraints) {
@@ -74,7 +74,7 @@ public final class Placement {
     }
 
     private static void checkCount(int constraints) {
-        if (constraints > MOST_CONSTRAINTS) {
+        if (constraints > MAX_CONSTRAINTS) {
             throw ApiErrors.invalid("There can be at most 10 placement constraints.");
         }
     }
@@ -93,7 +93,7 @@ public final class Placement {
     }
 
     public static void checkStrategies(List<PlacementStrategy> strategies) {
-        if (strategies.size() > MOST_STRATEGIES) {
+        if (strategies.size() > MAX_STRATEGIES) {
             throw ApiErrors.invalid("There can be at most 5 placement strategies.");
         }
         for (PlacementStrategy strategy : strategies) {

@@ -11,20 +11,20 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
 public final class Sizes {
     private static final Pattern FORM = Pattern.compile("([0-9]{0,9}(?:\\.[0-9]{1,9})?)\\s*([A-Za-z]*)");
     private static final BigDecimal PER_UNIT = BigDecimal.valueOf(1024);
-    private static final int LEAST_CPU = 128;
-    private static final int MOST_CPU = 196_608;
-    private static final int LEAST_MEMORY = 6;
+    private static final int MIN_CPU_UNITS = 128;
+    private static final int MAX_CPU_UNITS = 196_608;
+    private static final int MIN_MEMORY_MIB = 6;
 
     private Sizes() {}
 
     /** CPU units as plain digits; null for null. */
     public static @Nullable String cpu(@Nullable String given, Function<String, EcsException> error) {
-        return normal(given, "vcpu", "cpu", LEAST_CPU, MOST_CPU, error);
+        return normal(given, "vcpu", "cpu", MIN_CPU_UNITS, MAX_CPU_UNITS, error);
     }
 
     /** MiB as plain digits; null for null. */
     public static @Nullable String memory(@Nullable String given, Function<String, EcsException> error) {
-        return normal(given, "gb", "memory", LEAST_MEMORY, Integer.MAX_VALUE, error);
+        return normal(given, "gb", "memory", MIN_MEMORY_MIB, Integer.MAX_VALUE, error);
     }
 
     private static @Nullable String normal(

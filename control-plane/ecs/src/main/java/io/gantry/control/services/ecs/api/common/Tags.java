@@ -23,7 +23,7 @@ public final class Tags {
     public static List<Tag> checked(List<Tag> given, GantryTag.Place place) {
         for (Tag tag : given) {
             checkKey(tag.key());
-            String violation = GantryTag.complaint(tag, place);
+            String violation = GantryTag.validate(tag, place);
             if (violation != null) {
                 throw ApiErrors.invalid(violation);
             }

@@ -21,7 +21,7 @@ public record ValidationErrors(String container, String path, Function<String, E
         return new ValidationErrors(container, "overrides.containerOverrides." + container + '.', ApiErrors::invalid);
     }
 
-    public EcsException wrong(String what) {
+    public EcsException invalid(String what) {
         return error.apply("Invalid setting for container '" + container + "'. " + what);
     }
 
@@ -30,25 +30,25 @@ public record ValidationErrors(String container, String path, Function<String, E
     }
 
     /** Rejects the unsupported members of the structure at {@code member}. */
-    public void refuseAllBut(Set<String> supported, @Nullable SdkPojo owner, String member) {
-        Members.refuseAllBut(supported, owner, path + member, error);
+    public void rejectAllBut(Set<String> supported, @Nullable SdkPojo owner, String member) {
+        Members.rejectAllBut(supported, owner, path + member, error);
     }
 
     public void atLeast(String member, @Nullable Integer value, int min) {
         if (value != null && value < min) {
-            throw wrong("'" + member + "' must be at least " + min + ".");
+            throw invalid("'" + member + "' must be at least " + min + ".");
         }
     }
 
     public void within(String member, @Nullable Integer value, int min, int max) {
         if (value != null && (value < min || value > max)) {
-            throw wrong("'" + member + "' must be between " + min + " and " + max + ".");
+            throw invalid("'" + member + "' must be between " + min + " and " + max + ".");
         }
     }
 
     public void absolute(String member, @Nullable String path) {
         if (path != null && !path.startsWith("/")) {
-            throw wrong("'" + member + "' must be an absolute path: '" + path + "'.");
+            throw invalid("'" + member + "' must be an absolute path: '" + path + "'.");
         }
     }
 }

@@ -23,15 +23,15 @@ import software.amazon.awssdk.services.ecs.model.ListDaemonDeploymentsResponse;
 
 /** The operations on deployments and revisions of managed daemons. */
 public final class DaemonDeployments {
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public DaemonDeployments(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     /** Those of a daemon that was deleted are listed as long as they are kept. */
     public ListDaemonDeploymentsResponse list(ListDaemonDeploymentsRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ServiceKey key = new DaemonRefs(state).daemon(request.daemonArn());
         new Refs(EcsArns.of(state)).cluster(state, key.cluster());
         if (state.managed().daemons().get(key) == null
@@ -57,7 +57,7 @@ public final class DaemonDeployments {
 
     public DescribeDaemonDeploymentsResponse describe(DescribeDaemonDeploymentsRequest request) {
         DeploymentListing.checkCount("daemonDeploymentArns", request.daemonDeploymentArns());
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new DaemonRefs(state);
         var view = new DaemonView(state);
         var found = new ArrayList<DaemonDeployment>();
@@ -78,7 +78,7 @@ public final class DaemonDeployments {
 
     public DescribeDaemonRevisionsResponse revisions(DescribeDaemonRevisionsRequest request) {
         DeploymentListing.checkCount("daemonRevisionArns", request.daemonRevisionArns());
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new DaemonRefs(state);
         var view = new DaemonView(state);
         var found = new ArrayList<DaemonRevision>();

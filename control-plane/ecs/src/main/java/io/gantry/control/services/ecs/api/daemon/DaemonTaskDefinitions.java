@@ -36,18 +36,18 @@ import software.amazon.awssdk.services.ecs.model.SortOrder;
 public final class DaemonTaskDefinitions {
     private static final int PAGE = 100;
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public DaemonTaskDefinitions(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public RegisterDaemonTaskDefinitionResponse register(RegisterDaemonTaskDefinitionRequest request) {
         var checked = TaskDefinitionRules.check(DaemonForms.plain(request));
         DaemonTaskDefinition definition = DaemonForms.described(checked.definition()).toBuilder()
-                .registeredBy(EcsArns.of(quorum.state()).root())
+                .registeredBy(EcsArns.of(log.state()).root())
                 .build();
-        Reply reply = quorum.accept(new DaemonCommand.RegisterDaemonTaskDefinition(
+        Reply reply = log.accept(new DaemonCommand.RegisterDaemonTaskDefinition(
                 definition,
                 checked.definition(),
                 Tags.checked(request.tags(), GantryTag.Place.DAEMON_TASK_DEFINITION),
@@ -56,12 +56,12 @@ public final class DaemonTaskDefinitions {
             throw new IllegalStateException("unexpected reply " + reply);
         }
         return RegisterDaemonTaskDefinitionResponse.builder()
-                .daemonTaskDefinitionArn(EcsArns.of(quorum.state()).taskDefinition(key))
+                .daemonTaskDefinitionArn(EcsArns.of(log.state()).taskDefinition(key))
                 .build();
     }
 
     public DescribeDaemonTaskDefinitionResponse describe(DescribeDaemonTaskDefinitionRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ManagedDefinition row = new DaemonRefs(state).definition(state, request.daemonTaskDefinition());
         if (row == null) {
             throw ApiErrors.client("Unable to describe daemon task definition.");
@@ -72,16 +72,16 @@ public final class DaemonTaskDefinitions {
     }
 
     public DeleteDaemonTaskDefinitionResponse delete(DeleteDaemonTaskDefinitionRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         Refs.DefinitionRef meant = new DaemonRefs(state).definition(request.daemonTaskDefinition());
         Integer revision = meant.revision();
         if (revision == null) {
             throw ApiErrors.client("Revision is missing.");
         }
         TaskDefinitionKey key = TaskDefinitionKey.ofDaemon(meant.family(), revision);
-        quorum.accept(new DaemonCommand.DeleteDaemonTaskDefinition(key));
+        log.accept(new DaemonCommand.DeleteDaemonTaskDefinition(key));
         return DeleteDaemonTaskDefinitionResponse.builder()
-                .daemonTaskDefinitionArn(EcsArns.of(quorum.state()).taskDefinition(key))
+                .daemonTaskDefinitionArn(EcsArns.of(log.state()).taskDefinition(key))
                 .build();
     }
 
@@ -97,7 +97,7 @@ public final class DaemonTaskDefinitions {
                 request.maxResults(),
                 request.nextToken(),
                 List.of("DD", status, descending, latest, prefix, String.valueOf(request.family())));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         TaskDefinitionKey last = pages.last(TaskDefinitionKey::parse);
         Comparator<TaskDefinitionKey> order = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Stream<ManagedDefinition> rows = rows(state, prefix, request.family(), latest)

@@ -37,14 +37,14 @@ import software.amazon.awssdk.services.ecs.model.UpdateDaemonResponse;
 /** The operations on managed daemons. */
 public final class Daemons {
     private static final int PAGE = 100;
-    private static final int LONGEST_TOKEN = 36;
+    private static final int MAX_TOKEN_LENGTH = 36;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public Daemons(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     public CreateDaemonResponse create(CreateDaemonRequest request) {
@@ -52,7 +52,7 @@ public final class Daemons {
             throw ApiErrors.invalid(
                     "The daemon name can have up to 255 letters, numbers, underscores, and" + " hyphens.");
         }
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         Cluster cluster = new Refs(EcsArns.of(state)).cluster(state, request.clusterArn());
         ServiceKey key = ServiceKey.ofDaemon(cluster.name(), request.daemonName());
         var given = new ManagedDaemonRules.Given(
@@ -63,15 +63,15 @@ public final class Daemons {
                 request.enableExecuteCommand(),
                 request.critical(),
                 request.deploymentConfiguration());
-        quorum.accept(new DaemonCommand.CreateDaemon(
+        log.accept(new DaemonCommand.CreateDaemon(
                 key,
                 ManagedDaemonRules.spec(state, cluster, given),
                 Tags.checked(request.tags(), GantryTag.Place.DAEMON),
                 context.ids().deployment(),
-                Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), LONGEST_TOKEN),
+                Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), MAX_TOKEN_LENGTH),
                 JsonForm.fingerprint(request)));
         ManagedDaemon daemon = row(key);
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         return CreateDaemonResponse.builder()
                 .daemonArn(names.daemon(key))
                 .status(daemon.status().name())
@@ -81,7 +81,7 @@ public final class Daemons {
     }
 
     private ManagedDaemon row(ServiceKey key) {
-        ManagedDaemon daemon = quorum.state().managed().daemons().get(key);
+        ManagedDaemon daemon = log.state().managed().daemons().get(key);
         if (daemon == null) {
             throw ApiErrors.noDaemon("The specified daemon wasn't found.");
         }
@@ -89,7 +89,7 @@ public final class Daemons {
     }
 
     public UpdateDaemonResponse update(UpdateDaemonRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ManagedDaemon known = new DaemonRefs(state).present(state, request.daemonArn());
         ServiceKey key = known.key();
         if (!known.active()) {
@@ -104,12 +104,12 @@ public final class Daemons {
                 request.enableExecuteCommand(),
                 request.critical(),
                 request.deploymentConfiguration());
-        quorum.accept(new DaemonCommand.UpdateDaemon(
+        log.accept(new DaemonCommand.UpdateDaemon(
                 key,
                 ManagedDaemonRules.spec(state, cluster, given),
                 context.ids().deployment()));
         ManagedDaemon daemon = row(key);
-        EcsArns names = EcsArns.of(quorum.state());
+        EcsArns names = EcsArns.of(log.state());
         return UpdateDaemonResponse.builder()
                 .daemonArn(names.daemon(key))
                 .status(daemon.status().name())
@@ -121,10 +121,10 @@ public final class Daemons {
 
     /** A daemon without tasks is gone at once, so the answer is made of what was before. */
     public DeleteDaemonResponse delete(DeleteDaemonRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new DaemonRefs(state);
         ServiceKey key = refs.daemon(request.daemonArn());
-        if (quorum.isRetry() && state.managed().daemons().get(key) == null) {
+        if (log.isRetry() && state.managed().daemons().get(key) == null) {
             // The first attempt has removed the row, and its times with it.
             return DeleteDaemonResponse.builder()
                     .daemonArn(EcsArns.of(state).daemon(key))
@@ -133,8 +133,8 @@ public final class Daemons {
         }
         ManagedDaemon known = refs.present(state, request.daemonArn());
         long number = context.ids().deployment();
-        quorum.accept(new DaemonCommand.DeleteDaemon(key, number));
-        ClusterState after = quorum.state();
+        log.accept(new DaemonCommand.DeleteDaemon(key, number));
+        ClusterState after = log.state();
         ManagedDaemon left = after.managed().daemons().get(key);
         EcsArns names = EcsArns.of(after);
         String deployment = left == null || left.active()
@@ -150,7 +150,7 @@ public final class Daemons {
     }
 
     public DescribeDaemonResponse describe(DescribeDaemonRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ManagedDaemon daemon = new DaemonRefs(state).present(state, request.daemonArn());
         return DescribeDaemonResponse.builder()
                 .daemon(new DaemonView(state).of(daemon))
@@ -158,7 +158,7 @@ public final class Daemons {
     }
 
     public ListDaemonsResponse list(ListDaemonsRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String given = request.clusterArn();

@@ -24,8 +24,8 @@ import software.amazon.awssdk.services.ecs.model.DaemonPropagateTags;
  * tasks. As in capacity provider strategies, the two kinds do not mix.
  */
 final class ManagedDaemonRules {
-    private static final int MOST_BAKE_MINUTES = 1_440;
-    private static final int MOST_PERCENT = 100;
+    private static final int MAX_BAKE_MINUTES = 1_440;
+    private static final int MAX_PERCENT = 100;
 
     private ManagedDaemonRules() {}
 
@@ -94,15 +94,15 @@ final class ManagedDaemonRules {
         var configuration =
                 given == null ? DaemonDeploymentConfiguration.builder().build() : given;
         Double percent = configuration.drainPercent();
-        if (percent != null && !(percent >= 0 && percent <= MOST_PERCENT)) {
+        if (percent != null && !(percent >= 0 && percent <= MAX_PERCENT)) {
             throw ApiErrors.invalid("drainPercent must be between 0.0 and 100.0.");
         }
         Integer minutes = configuration.bakeTimeInMinutes();
-        if (minutes != null && (minutes < 0 || minutes > MOST_BAKE_MINUTES)) {
-            throw ApiErrors.invalid("bakeTimeInMinutes must be between 0 and " + MOST_BAKE_MINUTES + ".");
+        if (minutes != null && (minutes < 0 || minutes > MAX_BAKE_MINUTES)) {
+            throw ApiErrors.invalid("bakeTimeInMinutes must be between 0 and " + MAX_BAKE_MINUTES + ".");
         }
         return DaemonDeploymentConfiguration.builder()
-                .drainPercent(percent == null ? ManagedDeployment.DRAIN_PERCENT : percent)
+                .drainPercent(percent == null ? ManagedDeployment.DEFAULT_DRAIN_PERCENT : percent)
                 .bakeTimeInMinutes(minutes == null ? 0 : minutes)
                 .alarms(configuration.alarms())
                 .build();

@@ -38,7 +38,7 @@ public final class Capabilities {
     /** An image of this name stands for the host itself: the command runs as its process. */
     static final String HOST_IMAGE = ImageReference.HOST;
 
-    private static final String PROCESS_ENGINE = "gantry.capability.process-engine";
+    private static final String HOST_PROCESS_CAPABILITY = "gantry.capability.process-engine";
     private static final String LOCAL_ENVIRONMENT_FILES = "gantry.capability.env-files.local";
     private static final String AMAZON = "com.amazonaws.ecs.capability.";
     private static final String ECS = "ecs.capability.";
@@ -52,7 +52,7 @@ public final class Capabilities {
      * Shown in descriptions but not required for placement, like the Docker API versions: a worker without a container
      * engine must be able to receive any task, to fail it with a clear error; and agents do not vend credentials.
      */
-    private static final Set<String> TOLD_ONLY = Set.of(
+    private static final Set<String> DESCRIBED_ONLY = Set.of(
             AMAZON + "task-iam-role",
             AMAZON + "task-iam-role-network-host",
             AMAZON + "ecr-auth",
@@ -96,7 +96,7 @@ public final class Capabilities {
     /** The attributes that a container instance needs to get a task of the definition. */
     public static List<String> forPlacement(TaskDefinition definition) {
         var names = new ArrayList<>(required(definition));
-        names.removeIf(name -> name.startsWith(REMOTE_API) || TOLD_ONLY.contains(name));
+        names.removeIf(name -> name.startsWith(REMOTE_API) || DESCRIBED_ONLY.contains(name));
         // Amazon's agent has task-eni too, but cannot set up this installation's interfaces.
         names.replaceAll(name -> name.equals(TASK_ENI) ? VpcNetwork.MODE_ATTRIBUTE : name);
         names.replaceAll(name -> name.equals(EFS) ? FileSystemKey.CAPABILITY : name);
@@ -144,7 +144,7 @@ public final class Capabilities {
     }
 
     private void container(ContainerDefinition container) {
-        needs(HOST_IMAGE.equals(container.image()), PROCESS_ENGINE);
+        needs(HOST_IMAGE.equals(container.image()), HOST_PROCESS_CAPABILITY);
         registry(container);
         secrets(container.secrets(), "environment-variables");
         log(container.logConfiguration());

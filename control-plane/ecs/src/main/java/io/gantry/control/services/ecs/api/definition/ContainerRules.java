@@ -20,10 +20,10 @@ import software.amazon.awssdk.services.ecs.model.RepositoryCredentials;
 /** Validates a container definition, and fills in ECS's defaults. */
 final class ContainerRules {
     /** The container engine rejects less. */
-    static final int LEAST_MEMORY_MIB = 6;
+    static final int MIN_MEMORY_MIB = 6;
 
-    private static final int LONGEST_IMAGE = 255;
-    private static final int MOST_IGNORED_EXIT_CODES = 50;
+    private static final int MAX_IMAGE_LENGTH = 255;
+    private static final int MAX_IGNORED_EXIT_CODES = 50;
     private static final Pattern IMAGE = Pattern.compile("[\\w\\[][\\w./:#\\[\\]-]*");
     private static final Pattern USER = Pattern.compile("[^\\s:]+(:[^\\s:]+)?");
     private static final Pattern SECRET = Pattern.compile(
@@ -32,7 +32,7 @@ final class ContainerRules {
     private final ContainerDefinition container;
     private final RegisterTaskDefinitionRequest task;
     private final Set<String> volumes;
-    private final ValidationErrors complaints;
+    private final ValidationErrors errors;
 
     /**
      * The rules for a container.
@@ -44,7 +44,7 @@ final class ContainerRules {
         this.container = container;
         this.task = task;
         this.volumes = volumes;
-        this.complaints = ValidationErrors.ofDefinition(container.name());
+        this.errors = ValidationErrors.ofDefinition(container.name());
     }
 
     static void name(ContainerDefinition container) {
@@ -62,21 +62,21 @@ final class ContainerRules {
 
     /** Validates the container, and returns it with defaults. */
     ContainerDefinition check() {
-        Members.reject(container, complaints.path(), complaints.error(), "credentialSpecs");
+        Members.reject(container, errors.path(), errors.error(), "credentialSpecs");
         image();
         registry(container.repositoryCredentials());
         sizes();
         environment();
-        SecretRules.check(container, complaints);
-        EnvironmentFiles.check(container.environmentFiles(), complaints);
-        GpuRules.check(container.resourceRequirements(), complaints);
+        SecretRules.check(container, errors);
+        EnvironmentFiles.check(container.environmentFiles(), errors);
+        GpuRules.check(container.resourceRequirements(), errors);
         mountPoints();
         restarts(container.restartPolicy());
         process();
-        LogRules.check(container.logConfiguration(), complaints);
-        new LinuxRules(container, task, complaints).check();
-        NameRules.check(container, task.networkMode(), complaints);
-        var ports = new PortRules(complaints, task.networkModeAsString());
+        LogRules.check(container.logConfiguration(), errors);
+        new LinuxRules(container, task, errors).check();
+        NameRules.check(container, task.networkMode(), errors);
+        var ports = new PortRules(errors, task.networkModeAsString());
         return container.toBuilder()
                 .cpu(container.cpu() == null ? 0 : container.cpu())
                 .essential(!Boolean.FALSE.equals(container.essential()))
@@ -89,19 +89,19 @@ final class ContainerRules {
                 .build();
     }
 
-    private RuntimeException wrong(String what) {
-        return complaints.wrong(what);
+    private RuntimeException invalid(String what) {
+        return errors.invalid(what);
     }
 
     private void image() {
         String image = container.image();
         int at = image.indexOf('@');
         String name = at < 0 ? image : image.substring(0, at);
-        if (name.length() > LONGEST_IMAGE || !IMAGE.matcher(name).matches()) {
+        if (name.length() > MAX_IMAGE_LENGTH || !IMAGE.matcher(name).matches()) {
             throw ApiErrors.client("Container.image contains invalid characters.");
         }
         if (at >= 0 && !image.substring(at + 1).matches("sha256:[0-9a-f]{64}")) {
-            throw wrong("The digest of the image must be 'sha256:' and 64 hexadecimal digits.");
+            throw invalid("The digest of the image must be 'sha256:' and 64 hexadecimal digits.");
         }
     }
 
@@ -111,7 +111,7 @@ final class ContainerRules {
             return;
         }
         if (!SECRET.matcher(credentials.credentialsParameter()).matches()) {
-            throw wrong("'credentialsParameter' must be the ARN or the name of a secret: '"
+            throw invalid("'credentialsParameter' must be the ARN or the name of a secret: '"
                     + credentials.credentialsParameter()
                     + "'.");
         }
@@ -124,13 +124,13 @@ final class ContainerRules {
     private void sizes() {
         Integer memory = container.memory();
         Integer reservation = container.memoryReservation();
-        complaints.atLeast("cpu", container.cpu(), 0);
-        complaints.atLeast("memory", memory, LEAST_MEMORY_MIB);
-        complaints.atLeast("memoryReservation", reservation, LEAST_MEMORY_MIB);
-        complaints.atLeast("startTimeout", container.startTimeout(), 0);
-        complaints.atLeast("stopTimeout", container.stopTimeout(), 0);
+        errors.atLeast("cpu", container.cpu(), 0);
+        errors.atLeast("memory", memory, MIN_MEMORY_MIB);
+        errors.atLeast("memoryReservation", reservation, MIN_MEMORY_MIB);
+        errors.atLeast("startTimeout", container.startTimeout(), 0);
+        errors.atLeast("stopTimeout", container.stopTimeout(), 0);
         if (memory != null && reservation != null && reservation > memory) {
-            throw wrong("'memoryReservation' must not be greater than 'memory'.");
+            throw invalid("'memoryReservation' must not be greater than 'memory'.");
         }
     }
 
@@ -138,17 +138,17 @@ final class ContainerRules {
         if (policy == null) {
             return;
         }
-        complaints.within("restartAttemptPeriod", policy.restartAttemptPeriod(), 60, 1_800);
-        if (policy.ignoredExitCodes().size() > MOST_IGNORED_EXIT_CODES) {
-            throw wrong("There can be at most 50 ignoredExitCodes.");
+        errors.within("restartAttemptPeriod", policy.restartAttemptPeriod(), 60, 1_800);
+        if (policy.ignoredExitCodes().size() > MAX_IGNORED_EXIT_CODES) {
+            throw invalid("There can be at most 50 ignoredExitCodes.");
         }
     }
 
     private void process() {
-        complaints.absolute("workingDirectory", emptyToNull(container.workingDirectory()));
+        errors.absolute("workingDirectory", emptyToNull(container.workingDirectory()));
         String user = emptyToNull(container.user());
         if (user != null && !USER.matcher(user).matches()) {
-            throw wrong("'user' must be a user, or a user and a group: '" + user + "'.");
+            throw invalid("'user' must be a user, or a user and a group: '" + user + "'.");
         }
     }
 
@@ -159,7 +159,7 @@ final class ContainerRules {
     private void environment() {
         for (KeyValuePair variable : container.environment()) {
             if (variable.name() == null || variable.name().isEmpty()) {
-                throw wrong("The name of an environment variable must not be null or empty.");
+                throw invalid("The name of an environment variable must not be null or empty.");
             }
         }
     }
@@ -170,9 +170,9 @@ final class ContainerRules {
                 throw ApiErrors.client("Unknown volume '" + mount.sourceVolume() + "'.");
             }
             if (mount.containerPath() == null || mount.containerPath().isBlank()) {
-                throw wrong("The containerPath of a mount point must not be null or empty.");
+                throw invalid("The containerPath of a mount point must not be null or empty.");
             }
-            complaints.absolute("containerPath", mount.containerPath());
+            errors.absolute("containerPath", mount.containerPath());
         }
     }
 
@@ -187,7 +187,7 @@ final class ContainerRules {
                 || command.getFirst().equals("NONE")
                 || command.equals(List.of("CMD"))
                 || command.equals(List.of("CMD-SHELL"))) {
-            throw wrong("A health check must have a command to run.");
+            throw invalid("A health check must have a command to run.");
         }
         return check.toBuilder()
                 .interval(within("interval", check.interval(), 5, 300, 30))
@@ -202,7 +202,7 @@ final class ContainerRules {
             return standard;
         }
         if (value < min || value > max) {
-            throw wrong("The " + member + " of a health check must be between " + min + " and " + max + ".");
+            throw invalid("The " + member + " of a health check must be between " + min + " and " + max + ".");
         }
         return value;
     }

@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.VolumeFrom;
 /** Validates the dependencies, links and shared volumes between the containers of a task. */
 final class DependencyRules {
     private final Map<String, ContainerDefinition> containers = new HashMap<>();
-    private final Set<String> sound = new HashSet<>();
+    private final Set<String> acyclic = new HashSet<>();
 
     private DependencyRules(List<ContainerDefinition> all) {
         all.forEach(each -> containers.put(each.name(), each));
@@ -28,7 +28,7 @@ final class DependencyRules {
             container.volumesFrom().forEach(source -> rules.volumesFrom(container, source));
             container.dependsOn().forEach(dependency -> rules.dependency(container, dependency));
         }
-        containers.forEach(each -> rules.refuseCycle(each.name(), new HashSet<>()));
+        containers.forEach(each -> rules.rejectCycle(each.name(), new HashSet<>()));
     }
 
     private void links(ContainerDefinition container, @Nullable String networkMode) {
@@ -79,8 +79,8 @@ final class DependencyRules {
     }
 
     /** Links and shared volumes order the start of containers as dependencies do. */
-    private void refuseCycle(String name, Set<String> path) {
-        if (sound.contains(name)) {
+    private void rejectCycle(String name, Set<String> path) {
+        if (acyclic.contains(name)) {
             return;
         }
         if (!path.add(name)) {
@@ -88,14 +88,14 @@ final class DependencyRules {
         }
         ContainerDefinition container = containers.get(name);
         if (container != null) {
-            container.dependsOn().forEach(each -> refuseCycle(each.containerName(), path));
-            container.volumesFrom().forEach(each -> refuseCycle(each.sourceContainer(), path));
+            container.dependsOn().forEach(each -> rejectCycle(each.containerName(), path));
+            container.volumesFrom().forEach(each -> rejectCycle(each.sourceContainer(), path));
             for (String link : container.links()) {
                 int colon = link.indexOf(':');
-                refuseCycle(colon < 0 ? link : link.substring(0, colon), path);
+                rejectCycle(colon < 0 ? link : link.substring(0, colon), path);
             }
         }
         path.remove(name);
-        sound.add(name);
+        acyclic.add(name);
     }
 }

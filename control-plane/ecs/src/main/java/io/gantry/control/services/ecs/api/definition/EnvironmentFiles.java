@@ -7,7 +7,7 @@ import software.amazon.awssdk.services.ecs.model.EnvironmentFile;
 
 /** Validates environment files: S3 objects or, beyond ECS, files on the task's container instance. */
 final class EnvironmentFiles {
-    private static final int MOST = 10;
+    private static final int MAX_FILES = 10;
     private static final Pattern OBJECT =
             Pattern.compile("arn:aws[a-z-]*:s3:::[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]/.*\\.env");
     private static final Pattern LOCAL = Pattern.compile("(file://)?/[^/].*");
@@ -15,12 +15,12 @@ final class EnvironmentFiles {
     private EnvironmentFiles() {}
 
     static void check(List<EnvironmentFile> files, ValidationErrors errors) {
-        if (files.size() > MOST) {
-            throw errors.wrong("There can be at most 10 environment files.");
+        if (files.size() > MAX_FILES) {
+            throw errors.invalid("There can be at most 10 environment files.");
         }
         for (EnvironmentFile file : files) {
             if (!isLocal(file) && !OBJECT.matcher(file.value()).matches()) {
-                throw errors.wrong("An environment file must be the ARN of an S3 object with the extension"
+                throw errors.invalid("An environment file must be the ARN of an S3 object with the extension"
                         + " .env, or a file:// URL or absolute path on the container"
                         + " instance: '"
                         + file.value()

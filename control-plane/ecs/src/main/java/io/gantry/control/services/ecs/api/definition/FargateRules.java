@@ -27,13 +27,13 @@ public final class FargateRules {
     private static final int GIB = 1_024;
     private static final int MIN_STORAGE_GIB = 21;
     private static final int MAX_STORAGE_GIB = 200;
-    private static final int LONGEST_TIMEOUT_SECONDS = 120;
-    private static final int LEAST_START_SECONDS = 2;
+    private static final int MAX_TIMEOUT_SECONDS = 120;
+    private static final int MIN_START_TIMEOUT_SECONDS = 2;
 
     /** The memory that goes with a number of CPU units. */
-    private record Memory(int least, int most, int step) {
+    private record Memory(int min, int max, int step) {
         boolean allows(int memory) {
-            return memory >= least && memory <= most && (memory - least) % step == 0;
+            return memory >= min && memory <= max && (memory - min) % step == 0;
         }
     }
 
@@ -45,17 +45,17 @@ public final class FargateRules {
             8_192, new Memory(16 * GIB, 60 * GIB, 4 * GIB),
             16_384, new Memory(32 * GIB, 120 * GIB, 8 * GIB));
 
-    private static final List<Integer> MEMORY_OF_SMALLEST = List.of(512, GIB, 2 * GIB);
-    private static final int SMALLEST_CPU = 256;
+    private static final List<Integer> MEMORY_AT_MIN_CPU = List.of(512, GIB, 2 * GIB);
+    private static final int MIN_CPU_UNITS = 256;
 
     private FargateRules() {}
 
     /** All valid sizes, by CPU and then by memory. */
     public static List<Resources> sizes() {
         var sizes = new ArrayList<Resources>();
-        MEMORY_OF_SMALLEST.forEach(memory -> sizes.add(new Resources(SMALLEST_CPU, memory)));
+        MEMORY_AT_MIN_CPU.forEach(memory -> sizes.add(new Resources(MIN_CPU_UNITS, memory)));
         new TreeMap<>(SIZES).forEach((cpu, range) -> {
-            for (int memory = range.least(); memory <= range.most(); memory += range.step()) {
+            for (int memory = range.min(); memory <= range.max(); memory += range.step()) {
                 sizes.add(new Resources(cpu, memory));
             }
         });
@@ -64,7 +64,7 @@ public final class FargateRules {
 
     /** Throws for the first violation of Fargate's rules. */
     static void check(TaskDefinition definition, Function<String, EcsException> error) {
-        String violation = complaint(definition);
+        String violation = violation(definition);
         if (violation != null) {
             throw error.apply(violation);
         }
@@ -92,7 +92,7 @@ public final class FargateRules {
     }
 
     /** Why tasks of the definition cannot run on Fargate; null if they can. */
-    public static @Nullable String complaint(TaskDefinition definition) {
+    public static @Nullable String violation(TaskDefinition definition) {
         String size = size(definition);
         if (size != null) {
             return size;
@@ -133,7 +133,7 @@ public final class FargateRules {
         int memory = Integer.parseInt(definition.memory());
         Memory allowed = SIZES.get(cpu);
         boolean fits =
-                cpu == SMALLEST_CPU ? MEMORY_OF_SMALLEST.contains(memory) : allowed != null && allowed.allows(memory);
+                cpu == MIN_CPU_UNITS ? MEMORY_AT_MIN_CPU.contains(memory) : allowed != null && allowed.allows(memory);
         return fits ? null : "No Fargate configuration exists for given values.";
     }
 
@@ -162,7 +162,7 @@ public final class FargateRules {
         if (isBeyond(container.stopTimeout(), 0)) {
             return "Fargate supports a 'stopTimeout' of up to 120 seconds: container '" + container.name() + "'.";
         }
-        if (isBeyond(container.startTimeout(), LEAST_START_SECONDS)) {
+        if (isBeyond(container.startTimeout(), MIN_START_TIMEOUT_SECONDS)) {
             return "Fargate supports a 'startTimeout' from 2 to 120 seconds: container '" + container.name() + "'.";
         }
         String logging = FargateConfinement.logViolation(container.logConfiguration());
@@ -174,7 +174,7 @@ public final class FargateRules {
     }
 
     private static boolean isBeyond(@Nullable Integer seconds, int min) {
-        return seconds != null && (seconds < min || seconds > LONGEST_TIMEOUT_SECONDS);
+        return seconds != null && (seconds < min || seconds > MAX_TIMEOUT_SECONDS);
     }
 
     private static String unsupported(String member, ContainerDefinition container) {

@@ -4,8 +4,8 @@ import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.core.schedule.Gpus;
+import io.gantry.control.services.ecs.core.state.EffectiveTaskDefinition;
 import io.gantry.control.services.ecs.core.state.Footprint;
-import io.gantry.control.services.ecs.core.state.Overridden;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class Footprints {
         return new Footprint(
                 resources(definition, overrides),
                 footprint.ports(),
-                Capabilities.forPlacement(Overridden.definition(definition, overrides)),
+                Capabilities.forPlacement(EffectiveTaskDefinition.definition(definition, overrides)),
                 Gpus.needed(definition, overrides));
     }
 
@@ -99,7 +99,7 @@ public final class Footprints {
 
     /** Validates that the containers' reservations fit into the task's size. */
     static void checkSizes(TaskDefinition definition, TaskOverride overrides, Function<String, EcsException> error) {
-        TaskDefinition task = Overridden.definition(definition, overrides);
+        TaskDefinition task = EffectiveTaskDefinition.definition(definition, overrides);
         long cpu = 0;
         long memory = 0;
         for (ContainerDefinition container : task.containerDefinitions()) {

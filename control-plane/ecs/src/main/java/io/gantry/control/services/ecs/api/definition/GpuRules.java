@@ -18,16 +18,16 @@ final class GpuRules {
             if (requirement.type() != ResourceType.GPU) {
                 throw errors.unsupported("resourceRequirements.type", requirement.typeAsString());
             }
-            errors.refuseAllBut(Set.of("type", "value"), requirement, "resourceRequirements.");
+            errors.rejectAllBut(Set.of("type", "value"), requirement, "resourceRequirements.");
             if (!NUMBER.matcher(requirement.value()).matches()) {
-                throw errors.wrong("The value of the resource requirement GPU must be a number greater than"
+                throw errors.invalid("The value of the resource requirement GPU must be a number greater than"
                         + " 0: '"
                         + requirement.value()
                         + "'.");
             }
         }
         if (requirements.size() > 1) {
-            throw errors.wrong("The resource requirement GPU can be given once only.");
+            throw errors.invalid("The resource requirement GPU can be given once only.");
         }
     }
 }

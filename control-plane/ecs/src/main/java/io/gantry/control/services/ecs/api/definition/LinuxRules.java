@@ -50,12 +50,12 @@ final class LinuxRules {
 
     private final ContainerDefinition container;
     private final RegisterTaskDefinitionRequest task;
-    private final ValidationErrors complaints;
+    private final ValidationErrors errors;
 
     LinuxRules(ContainerDefinition container, RegisterTaskDefinitionRequest task, ValidationErrors errors) {
         this.container = container;
         this.task = task;
-        this.complaints = errors;
+        this.errors = errors;
     }
 
     void check() {
@@ -73,7 +73,7 @@ final class LinuxRules {
         int hard = limit.hardLimit();
         boolean ordered = hard == UNLIMITED || (soft != UNLIMITED && soft <= hard);
         if (soft < UNLIMITED || hard < UNLIMITED || !ordered) {
-            throw complaints.wrong("The limits of ulimit '"
+            throw errors.invalid("The limits of ulimit '"
                     + limit.nameAsString()
                     + "' must be at least -1, and the soft one not greater than the hard"
                     + " one.");
@@ -86,23 +86,22 @@ final class LinuxRules {
         boolean network = name != null && name.matches("net\\.[A-Za-z0-9_./-]+");
         boolean ipc = name != null && (IPC_CONTROLS.contains(name) || name.matches("fs\\.mqueue\\.[a-z_]+"));
         if (!network && !ipc) {
-            throw complaints.wrong("The systemControls namespace '" + name + "' is not supported.");
+            throw errors.invalid("The systemControls namespace '" + name + "' is not supported.");
         }
         if (control.value() == null || control.value().isBlank()) {
-            throw complaints.wrong("The value of the systemControls namespace '" + name + "' must not be empty.");
+            throw errors.invalid("The value of the systemControls namespace '" + name + "' must not be empty.");
         }
         if (network && "host".equals(task.networkModeAsString())) {
-            throw complaints.wrong(
-                    "The systemControls namespace '" + name + "' is not supported when networkMode=host.");
+            throw errors.invalid("The systemControls namespace '" + name + "' is not supported when networkMode=host.");
         }
         if (ipc && "host".equals(task.ipcModeAsString())) {
-            throw complaints.wrong("The systemControls namespace '" + name + "' is not supported when ipcMode=host.");
+            throw errors.invalid("The systemControls namespace '" + name + "' is not supported when ipcMode=host.");
         }
     }
 
     private void securityOption(String option) {
         if (!SECURITY_OPTION.matcher(option).matches()) {
-            throw complaints.unsupported("dockerSecurityOptions", option);
+            throw errors.unsupported("dockerSecurityOptions", option);
         }
     }
 
@@ -113,33 +112,33 @@ final class LinuxRules {
         }
         linux.devices().forEach(this::device);
         linux.tmpfs().forEach(this::tmpfs);
-        complaints.atLeast("sharedMemorySize", linux.sharedMemorySize(), 0);
-        complaints.atLeast("maxSwap", linux.maxSwap(), 0);
-        complaints.within("swappiness", linux.swappiness(), 0, 100);
+        errors.atLeast("sharedMemorySize", linux.sharedMemorySize(), 0);
+        errors.atLeast("maxSwap", linux.maxSwap(), 0);
+        errors.within("swappiness", linux.swappiness(), 0, 100);
         if (linux.maxSwap() != null && container.memory() == null) {
-            throw complaints.wrong("'maxSwap' needs 'memory', since the container engine limits both together.");
+            throw errors.invalid("'maxSwap' needs 'memory', since the container engine limits both together.");
         }
     }
 
     private void capabilities(List<String> names) {
         for (String name : names) {
             if (!CAPABILITIES.contains(name)) {
-                throw complaints.wrong("'" + name + "' is not a Linux capability.");
+                throw errors.invalid("'" + name + "' is not a Linux capability.");
             }
         }
     }
 
     private void device(Device device) {
-        complaints.absolute("hostPath", device.hostPath());
-        complaints.absolute("containerPath", device.containerPath());
+        errors.absolute("hostPath", device.hostPath());
+        errors.absolute("containerPath", device.containerPath());
     }
 
     private void tmpfs(Tmpfs tmpfs) {
-        complaints.absolute("containerPath", tmpfs.containerPath());
-        complaints.atLeast("size", tmpfs.size(), 1);
+        errors.absolute("containerPath", tmpfs.containerPath());
+        errors.atLeast("size", tmpfs.size(), 1);
         for (String option : tmpfs.mountOptions()) {
             if (!MOUNT_OPTIONS.contains(nameOf(option)) || option.indexOf(',') >= 0) {
-                throw complaints.wrong("'" + option + "' is not a mount option of tmpfs.");
+                throw errors.invalid("'" + option + "' is not a mount option of tmpfs.");
             }
         }
     }

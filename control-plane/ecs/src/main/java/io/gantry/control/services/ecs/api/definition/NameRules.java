@@ -33,11 +33,11 @@ final class NameRules {
         }
         String hostname = container.hostname();
         if (hostname != null && !hostname.isEmpty() && !HOST.matcher(hostname).matches()) {
-            throw errors.wrong("'hostname' contains invalid characters: '" + hostname + "'.");
+            throw errors.invalid("'hostname' contains invalid characters: '" + hostname + "'.");
         }
         for (String server : container.dnsServers()) {
             if (!isAddress(server)) {
-                throw errors.wrong("DNS server '" + server + "' is not an IP address.");
+                throw errors.invalid("DNS server '" + server + "' is not an IP address.");
             }
         }
         for (String domain : container.dnsSearchDomains()) {
@@ -51,7 +51,7 @@ final class NameRules {
         for (HostEntry entry : container.extraHosts()) {
             if (!HOST.matcher(entry.hostname()).matches()
                     || !(isAddress(entry.ipAddress()) || entry.ipAddress().equals(GATEWAY))) {
-                throw errors.wrong("'extraHosts' must have host names and IP addresses: '"
+                throw errors.invalid("'extraHosts' must have host names and IP addresses: '"
                         + entry.hostname()
                         + "', '"
                         + entry.ipAddress()
@@ -62,7 +62,7 @@ final class NameRules {
 
     /** The containers of an awsvpc task share one network namespace, which the VPC configures. */
     private static void rejectInAwsvpc(@Nullable Object value, String subject) {
-        if (!Members.isNothing(value)) {
+        if (!Members.isEmpty(value)) {
             throw ApiErrors.client(subject + " not supported on container when networkMode=awsvpc.");
         }
     }

@@ -5,7 +5,7 @@ import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Roles;
 import io.gantry.control.services.ecs.api.common.Sizes;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
-import io.gantry.control.services.ecs.core.state.Overridden;
+import io.gantry.control.services.ecs.core.state.EffectiveTaskDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /** Validates the overrides of RunTask and StartTask against the task definition. */
 public final class Overrides {
-    private static final int MOST_BYTES = 8_192;
+    private static final int MAX_BYTES = 8_192;
 
     private Overrides() {}
 
@@ -27,14 +27,14 @@ public final class Overrides {
         if (overrides == null) {
             return TaskOverride.builder().build();
         }
-        TaskOverride given = said(overrides);
+        TaskOverride given = withoutEmptyValues(overrides);
         Map<String, ContainerDefinition> containers = new HashMap<>();
         definition.containerDefinitions().forEach(each -> containers.put(each.name(), each));
         for (ContainerOverride change : given.containerOverrides()) {
             check(change, change.name() == null ? null : containers.remove(change.name()));
         }
-        if (JsonForm.of(given).length > MOST_BYTES) {
-            throw ApiErrors.invalid("Container Overrides length must be at most " + MOST_BYTES + ".");
+        if (JsonForm.of(given).length > MAX_BYTES) {
+            throw ApiErrors.invalid("Container Overrides length must be at most " + MAX_BYTES + ".");
         }
         Roles.check(given.taskRoleArn(), ApiErrors::invalid);
         Roles.check(given.executionRoleArn(), ApiErrors::invalid);
@@ -48,7 +48,7 @@ public final class Overrides {
     }
 
     /** Drops the zeros and empty strings that Terraform sends for unset members. */
-    private static TaskOverride said(TaskOverride given) {
+    private static TaskOverride withoutEmptyValues(TaskOverride given) {
         return given.toBuilder()
                 .taskRoleArn(Roles.given(given.taskRoleArn()))
                 .executionRoleArn(Roles.given(given.executionRoleArn()))
@@ -82,19 +82,19 @@ public final class Overrides {
         }
         ValidationErrors errors = ValidationErrors.ofOverride(change.name());
         errors.atLeast("cpu", change.cpu(), 0);
-        errors.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
-        errors.atLeast("memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
-        ContainerDefinition merged = Overridden.container(container, change);
+        errors.atLeast("memory", change.memory(), ContainerRules.MIN_MEMORY_MIB);
+        errors.atLeast("memoryReservation", change.memoryReservation(), ContainerRules.MIN_MEMORY_MIB);
+        ContainerDefinition merged = EffectiveTaskDefinition.container(container, change);
         if (merged.memory() != null
                 && merged.memoryReservation() != null
                 && merged.memoryReservation() > merged.memory()) {
-            throw errors.wrong("'memoryReservation' must not be greater than 'memory'.");
+            throw errors.invalid("'memoryReservation' must not be greater than 'memory'.");
         }
         EnvironmentFiles.check(change.environmentFiles(), errors);
         GpuRules.check(change.resourceRequirements(), errors);
         for (KeyValuePair variable : change.environment()) {
             if (variable.name() == null || variable.name().isEmpty()) {
-                throw errors.wrong("The name of an environment variable must not be null or empty.");
+                throw errors.invalid("The name of an environment variable must not be null or empty.");
             }
         }
     }

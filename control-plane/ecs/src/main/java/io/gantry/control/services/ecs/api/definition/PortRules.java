@@ -20,12 +20,12 @@ import software.amazon.awssdk.services.ecs.model.TransportProtocol;
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_PortMapping.html">PortMapping</a>
  */
 final class PortRules {
-    private static final int LARGEST_PORT = 65_535;
-    private static final int MOST_RANGES = 100;
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_RANGES = 100;
     private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_-]{0,63}");
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
 
-    private final ValidationErrors complaints;
+    private final ValidationErrors errors;
     private final @Nullable String networkMode;
     private final BitSet single = new BitSet();
     private final BitSet inRanges = new BitSet();
@@ -33,7 +33,7 @@ final class PortRules {
     private int ranges;
 
     PortRules(ValidationErrors errors, @Nullable String networkMode) {
-        this.complaints = errors;
+        this.errors = errors;
         this.networkMode = networkMode;
     }
 
@@ -50,11 +50,11 @@ final class PortRules {
             }
             String name = mapping.name();
             if (name != null && !(NAME.matcher(name).matches() && names.add(name))) {
-                throw complaints.wrong("The name of a port mapping is invalid or not unique: " + name);
+                throw errors.invalid("The name of a port mapping is invalid or not unique: " + name);
             }
         }
         if (single.intersects(inRanges)) {
-            throw complaints.wrong("A port can only be included in one port mapping.");
+            throw errors.invalid("A port can only be included in one port mapping.");
         }
         return mappings.stream().map(this::normal).toList();
     }
@@ -68,15 +68,15 @@ final class PortRules {
     }
 
     private void within(String member, @Nullable Integer port, int min) {
-        if (port == null || port < min || port > LARGEST_PORT) {
-            throw complaints.wrong("'" + member + "' must be between " + min + " and " + LARGEST_PORT + ".");
+        if (port == null || port < min || port > MAX_PORT) {
+            throw errors.invalid("'" + member + "' must be between " + min + " and " + MAX_PORT + ".");
         }
     }
 
     private void range(PortMapping mapping) {
         String text = mapping.containerPortRange();
         if (mapping.containerPort() != null || mapping.hostPort() != null) {
-            throw complaints.wrong(
+            throw errors.invalid(
                     "'containerPort' and 'hostPort' cannot be given together with" + " 'containerPortRange'.");
         }
         if ("host".equals(networkMode)) {
@@ -85,26 +85,26 @@ final class PortRules {
         Matcher range = RANGE.matcher(text);
         int first = range.matches() ? Integer.parseInt(range.group(1)) : 0;
         int last = range.matches() ? Integer.parseInt(range.group(2)) : 0;
-        if (first < 1 || last > LARGEST_PORT || first >= last) {
-            throw complaints.wrong("'containerPortRange' must be two ports between 1 and 65535, the first less"
+        if (first < 1 || last > MAX_PORT || first >= last) {
+            throw errors.invalid("'containerPortRange' must be two ports between 1 and 65535, the first less"
                     + " than the last, such as '8000-8010': '"
                     + text
                     + "'.");
         }
-        if (++ranges > MOST_RANGES) {
-            throw complaints.wrong("There can be at most 100 port ranges.");
+        if (++ranges > MAX_RANGES) {
+            throw errors.invalid("There can be at most 100 port ranges.");
         }
         int offset = offset(mapping);
         int taken = inRanges.nextSetBit(offset + first);
         if (taken >= 0 && taken <= offset + last) {
-            throw complaints.wrong("Port ranges must not overlap: '" + text + "'.");
+            throw errors.invalid("Port ranges must not overlap: '" + text + "'.");
         }
         inRanges.set(offset + first, offset + last + 1);
     }
 
     /** TCP and UDP ports are distinct; the bit sets hold the UDP ports after the TCP ports. */
     private static int offset(PortMapping mapping) {
-        return mapping.protocol() == TransportProtocol.UDP ? LARGEST_PORT + 1 : 0;
+        return mapping.protocol() == TransportProtocol.UDP ? MAX_PORT + 1 : 0;
     }
 
     /** Protocols are read in any letter case, and default to TCP. */

@@ -21,14 +21,14 @@ final class SecretRules {
         check(container.secrets(), errors);
         for (Secret secret : container.secrets()) {
             if (container.environment().stream().anyMatch(each -> secret.name().equals(each.name()))) {
-                throw errors.wrong("The secret '" + secret.name() + "' has the name of an environment variable.");
+                throw errors.invalid("The secret '" + secret.name() + "' has the name of an environment variable.");
             }
         }
         LogConfiguration logging = container.logConfiguration();
         if (logging != null) {
             check(logging.secretOptions(), errors);
             if (!logging.secretOptions().isEmpty() && "awslogs".equals(logging.logDriverAsString())) {
-                throw errors.wrong("The log driver awslogs takes no secretOptions.");
+                throw errors.invalid("The log driver awslogs takes no secretOptions.");
             }
         }
     }
@@ -38,15 +38,15 @@ final class SecretRules {
         for (Secret secret : secrets) {
             String name = secret.name();
             if (name == null || name.isEmpty() || name.contains("=") || name.contains("\0")) {
-                throw errors.wrong("The name of a secret must not be empty or contain '=' or NUL.");
+                throw errors.invalid("The name of a secret must not be empty or contain '=' or NUL.");
             }
             if (!names.add(name)) {
-                throw errors.wrong("Duplicate secret name '" + name + "'.");
+                throw errors.invalid("Duplicate secret name '" + name + "'.");
             }
             // The text is not quoted: it may be a value that was pasted by mistake.
             String from = Objects.requireNonNullElse(secret.valueFrom(), "");
             if (SecretReference.parse(from) == null && !PARAMETER.matcher(from).matches()) {
-                throw errors.wrong("The valueFrom of secret '"
+                throw errors.invalid("The valueFrom of secret '"
                         + name
                         + "' must be the name or ARN of a parameter, or the ARN of a secret,"
                         + " optionally followed by :json-key:version-stage:version-id with"

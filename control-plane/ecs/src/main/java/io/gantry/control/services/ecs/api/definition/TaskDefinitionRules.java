@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * sent.
  */
 public final class TaskDefinitionRules {
-    private static final int MOST_CONTAINERS = 10;
-    private static final int MOST_BYTES = 65_536;
+    private static final int MAX_CONTAINERS = 10;
+    private static final int MAX_BYTES = 65_536;
 
     private final RegisterTaskDefinitionRequest request;
 
@@ -86,9 +86,8 @@ public final class TaskDefinitionRules {
         Footprint footprint = Footprints.of(definition);
         Footprints.checkSizes(definition, TaskOverride.builder().build(), ApiErrors::client);
         int length = JsonForm.of(definition).length;
-        if (length > MOST_BYTES) {
-            throw ApiErrors.client(
-                    "Actual length: '" + length + "'. Max allowed length is '" + MOST_BYTES + "' bytes.");
+        if (length > MAX_BYTES) {
+            throw ApiErrors.client("Actual length: '" + length + "'. Max allowed length is '" + MAX_BYTES + "' bytes.");
         }
         return new Checked(definition, footprint);
     }
@@ -108,8 +107,8 @@ public final class TaskDefinitionRules {
         if (containers.isEmpty()) {
             throw ApiErrors.client("Container list cannot be empty.");
         }
-        if (containers.size() > MOST_CONTAINERS) {
-            throw ApiErrors.client("A task definition cannot have more than " + MOST_CONTAINERS + " containers.");
+        if (containers.size() > MAX_CONTAINERS) {
+            throw ApiErrors.client("A task definition cannot have more than " + MAX_CONTAINERS + " containers.");
         }
         var names = new HashSet<String>();
         for (ContainerDefinition container : containers) {
@@ -173,7 +172,7 @@ public final class TaskDefinitionRules {
 
     /** The launch types that the definition would be valid for. */
     private static List<Compatibility> compatibilities(TaskDefinition.Builder builder) {
-        return FargateRules.complaint(builder.build()) == null
+        return FargateRules.violation(builder.build()) == null
                 ? List.of(Compatibility.EXTERNAL, Compatibility.EC2, Compatibility.FARGATE)
                 : List.of(Compatibility.EXTERNAL, Compatibility.EC2);
     }

@@ -46,7 +46,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinitionField;
 public final class TaskDefinitions {
     private static final int PAGE = 100;
 
-    private static final int MOST_DELETED = 10;
+    private static final int MAX_DELETED = 10;
     private static final String STILL_ACTIVE =
             "The specified task definition is still in ACTIVE status. Please deregister the target" + " and try again.";
     private static final String MALFORMED =
@@ -55,26 +55,26 @@ public final class TaskDefinitions {
             "The specified task definition does not exist. Specify a valid account, family, revision"
                     + " and try again.";
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public TaskDefinitions(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public RegisterTaskDefinitionResponse register(RegisterTaskDefinitionRequest request) {
         var checked = TaskDefinitionRules.check(request);
-        if (request.networkMode() == NetworkMode.AWSVPC && quorum.fresh().level() < 2) {
+        if (request.networkMode() == NetworkMode.AWSVPC && log.fresh().level() < 2) {
             throw ApiErrors.client("networkMode=awsvpc is available once all control-plane nodes are upgraded.");
         }
         var definition = checked.definition().toBuilder()
-                .registeredBy(EcsArns.of(quorum.state()).root())
+                .registeredBy(EcsArns.of(log.state()).root())
                 .build();
-        Reply reply = quorum.accept(new DefinitionCommand.RegisterTaskDefinition(
+        Reply reply = log.accept(new DefinitionCommand.RegisterTaskDefinition(
                 definition, Tags.checked(request.tags(), GantryTag.Place.TASK_DEFINITION), checked.footprint()));
         if (!(reply instanceof EcsReply.Registered(TaskDefinitionKey key))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
-        TaskDefinitionRow row = quorum.state().taskDefinitions().get(key);
+        TaskDefinitionRow row = log.state().taskDefinitions().get(key);
         if (row == null) {
             throw ApiErrors.client("TaskDefinition not found.");
         }
@@ -85,7 +85,7 @@ public final class TaskDefinitions {
     }
 
     public DescribeTaskDefinitionResponse describe(DescribeTaskDefinitionRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         TaskDefinitionRow row = refs.find(state, refs.definition(request.taskDefinition()));
         if (row == null) {
@@ -99,10 +99,10 @@ public final class TaskDefinitions {
     }
 
     public DeregisterTaskDefinitionResponse deregister(DeregisterTaskDefinitionRequest request) {
-        var refs = new Refs(EcsArns.of(quorum.state()));
+        var refs = new Refs(EcsArns.of(log.state()));
         Refs.DefinitionRef meant = refs.definition(request.taskDefinition());
-        quorum.accept(new DefinitionCommand.DeregisterTaskDefinition(revision(meant)));
-        TaskDefinitionRow row = refs.find(quorum.state(), meant);
+        log.accept(new DefinitionCommand.DeregisterTaskDefinition(revision(meant)));
+        TaskDefinitionRow row = refs.find(log.state(), meant);
         if (row == null) {
             throw ApiErrors.client("Unable to describe task definition.");
         }
@@ -115,10 +115,10 @@ public final class TaskDefinitions {
         if (request.taskDefinitions().isEmpty()) {
             throw ApiErrors.invalid("size of TaskDefinition references list must be greater than 0");
         }
-        if (request.taskDefinitions().size() > MOST_DELETED) {
+        if (request.taskDefinitions().size() > MAX_DELETED) {
             throw ApiErrors.invalid("Size of TaskDefinition references list cannot exceed 10");
         }
-        var refs = new Refs(EcsArns.of(quorum.state()));
+        var refs = new Refs(EcsArns.of(log.state()));
         var keys = new LinkedHashSet<TaskDefinitionKey>();
         var failures = new ArrayList<Failure>();
         for (String given : request.taskDefinitions()) {
@@ -129,14 +129,14 @@ public final class TaskDefinitions {
             }
         }
         if (!keys.isEmpty()) {
-            quorum.accept(new DefinitionCommand.DeleteTaskDefinitions(List.copyOf(keys)));
+            log.accept(new DefinitionCommand.DeleteTaskDefinitions(List.copyOf(keys)));
         }
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         EcsArns names = EcsArns.of(state);
         var deleted = new ArrayList<TaskDefinition>();
         for (TaskDefinitionKey key : keys) {
             TaskDefinitionRow row = state.taskDefinitions().get(key);
-            if (row != null && row.goes()) {
+            if (row != null && row.deleteInProgress()) {
                 deleted.add(row.definition());
             } else {
                 failures.add(Failure.builder()
@@ -170,7 +170,7 @@ public final class TaskDefinitions {
                 request.maxResults(),
                 request.nextToken(),
                 List.of("D", status, descending, String.valueOf(family)));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         TaskDefinitionKey last = pages.last(TaskDefinitionKey::parse);
         Stream<TaskDefinitionRow> rows = descending ? descending(state, family, last) : ascending(state, family, last);
@@ -214,7 +214,7 @@ public final class TaskDefinitions {
                 request.maxResults(),
                 request.nextToken(),
                 List.of("F", status, prefix));
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String last = pages.last(name -> name);
         Stream<Family> rows = state.families()
                 .streamFrom(last == null ? prefix : last)

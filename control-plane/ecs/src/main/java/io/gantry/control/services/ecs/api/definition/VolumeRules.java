@@ -33,7 +33,7 @@ final class VolumeRules {
             if (!names.add(name)) {
                 throw ApiErrors.client("Volume name '" + name + "' is not unique.");
             }
-            Members.refuseAllBut(
+            Members.rejectAllBut(
                     Set.of("name", "host", "dockerVolumeConfiguration", "efsVolumeConfiguration", "configuredAtLaunch"),
                     volume,
                     "volumes." + name + ".",
@@ -41,7 +41,7 @@ final class VolumeRules {
             docker(name, volume.host(), volume.dockerVolumeConfiguration());
             String violation = EfsVolumeRules.violation(volume);
             if (violation != null) {
-                throw wrong(name, violation);
+                throw invalid(name, violation);
             }
         }
         validateConfiguredAtLaunch(volumes);
@@ -56,10 +56,10 @@ final class VolumeRules {
             throw ApiErrors.client("Only one volume of a task definition can be configuredAtLaunch.");
         }
         for (Volume volume : late) {
-            if (!Members.isNothing(volume.host())
+            if (!Members.isEmpty(volume.host())
                     || volume.dockerVolumeConfiguration() != null
                     || volume.efsVolumeConfiguration() != null) {
-                throw wrong(volume.name(), "A volume that is configuredAtLaunch cannot have another configuration.");
+                throw invalid(volume.name(), "A volume that is configuredAtLaunch cannot have another configuration.");
             }
         }
     }
@@ -70,22 +70,22 @@ final class VolumeRules {
             return;
         }
         if (host != null) {
-            throw wrong(name, "Only one of 'host' and 'dockerVolumeConfiguration' can be given.");
+            throw invalid(name, "Only one of 'host' and 'dockerVolumeConfiguration' can be given.");
         }
         boolean shared = docker.scope() == Scope.SHARED;
         // The container engine sees a shared volume's name without a prefix.
         if (shared && !Character.isLetterOrDigit(name.charAt(0))) {
-            throw wrong(name, "The name of a shared volume must begin with a letter or a digit.");
+            throw invalid(name, "The name of a shared volume must begin with a letter or a digit.");
         }
         if (Boolean.TRUE.equals(docker.autoprovision()) && !shared) {
-            throw wrong(name, "'autoprovision' can only be used if the scope is shared.");
+            throw invalid(name, "'autoprovision' can only be used if the scope is shared.");
         }
         if (docker.driver() != null && !DRIVER.matcher(docker.driver()).matches()) {
-            throw wrong(name, "'driver' contains invalid characters: '" + docker.driver() + "'.");
+            throw invalid(name, "'driver' contains invalid characters: '" + docker.driver() + "'.");
         }
     }
 
-    private static RuntimeException wrong(String volume, String what) {
+    private static RuntimeException invalid(String volume, String what) {
         return ApiErrors.client("Invalid setting for volume '" + volume + "'. " + what);
     }
 

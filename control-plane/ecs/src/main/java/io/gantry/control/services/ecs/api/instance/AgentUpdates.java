@@ -13,14 +13,14 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerAgentResponse;
 
 /** Serves UpdateContainerAgent. Agents are installed and upgraded on their hosts, so no update is ever available. */
 public final class AgentUpdates {
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public AgentUpdates(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public UpdateContainerAgentResponse update(UpdateContainerAgentRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         Worker worker = ContainerInstances.find(state, refs.instance(cluster, request.containerInstance()), cluster);

@@ -40,20 +40,20 @@ import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeResponse;
  */
 public final class Agents {
     private static final String ACKNOWLEDGED = "ACK";
-    private static final int LONGEST_REASON = 1_024;
+    private static final int MAX_REASON_LENGTH = 1_024;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
     private final Caller caller;
 
     public Agents(ApiContext context, EcsRequest log, Caller caller) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
         this.caller = caller;
     }
 
     public RegisterContainerInstanceResponse register(AgentModel.RegisterContainerInstanceRequest request) {
-        return new ContainerInstances(context, quorum)
+        return new ContainerInstances(context, log)
                 .register(request, caller.identity().accessKey());
     }
 
@@ -69,7 +69,7 @@ public final class Agents {
     public SubmitTaskStateChangeResponse task(SubmitTaskStateChangeRequest request) {
         TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null) {
-            quorum.await(observations(request.task(), task).report(observation(task, request)));
+            log.await(observations(request.task(), task).report(observation(task, request)));
         }
         return SubmitTaskStateChangeResponse.builder()
                 .acknowledgment(ACKNOWLEDGED)
@@ -94,22 +94,22 @@ public final class Agents {
     private boolean isLocal(@Nullable String cluster) {
         Arn arn = cluster == null ? null : Arn.parse(cluster);
         return arn == null
-                || EcsArns.of(quorum.state()).cluster(arn.resourceName()).equals(cluster);
+                || EcsArns.of(log.state()).cluster(arn.resourceName()).equals(cluster);
     }
 
     /** A worker of the Fargate pool reports on tasks of other accounts and regions, too. */
     private Observations observations(String name, TaskId id) {
         Arn arn = Arn.parse(name);
         State root = context.replica().state();
-        if (arn == null || !Objects.equals(quorum.state().realm(), root.realm())) {
-            return quorum.observations();
+        if (arn == null || !Objects.equals(log.state().realm(), root.realm())) {
+            return log.observations();
         }
         var region = new AccountRegion(arn.region(), arn.account());
         if (root.isHome(region)) {
-            return quorum.observations();
+            return log.observations();
         }
-        boolean pooled = isPooled(root, region, id) || isPooled(quorum.fresh().state(), region, id);
-        return pooled ? context.observations().in(region) : quorum.observations();
+        boolean pooled = isPooled(root, region, id) || isPooled(log.fresh().state(), region, id);
+        return pooled ? context.observations().in(region) : log.observations();
     }
 
     private static boolean isPooled(State root, AccountRegion region, TaskId id) {
@@ -144,7 +144,7 @@ public final class Agents {
                     null,
                     bindings,
                     null);
-            quorum.await(observations(request.task(), task)
+            log.await(observations(request.task(), task)
                     .report(new Observation(task, null, null, List.of(seen), 0, 0, 0)));
         }
         return SubmitContainerStateChangeResponse.builder()
@@ -186,7 +186,7 @@ public final class Agents {
         if (reported == null || reported.isEmpty()) {
             return null;
         }
-        return Reasons.truncate(reported, LONGEST_REASON);
+        return Reasons.truncate(reported, MAX_REASON_LENGTH);
     }
 
     private static long millis(@Nullable Instant time) {

@@ -33,20 +33,20 @@ import software.amazon.awssdk.services.ecs.model.PutAttributesResponse;
  */
 public final class Attributes {
     private static final int PAGE = 100;
-    private static final int MOST_CHANGED = 10;
+    private static final int MAX_CHANGED = 10;
     private static final String TARGET = "container-instance";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_./\\\\-]{1,128}");
     private static final Pattern VALUE =
             Pattern.compile("[A-Za-z0-9_./\\\\:@-]([A-Za-z0-9_./\\\\:@ -]{0,126}[A-Za-z0-9_./\\\\:@-])?");
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public Attributes(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public PutAttributesResponse put(PutAttributesRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         List<NamedAttribute> named = named(state, cluster, request.attributes());
@@ -58,7 +58,7 @@ public final class Attributes {
                                 .formatted(attribute.name()));
             }
         }
-        quorum.accept(new InstanceCommand.PutAttributes(named));
+        log.accept(new InstanceCommand.PutAttributes(named));
         EcsArns names = EcsArns.of(state);
         return PutAttributesResponse.builder()
                 .attributes(
@@ -68,14 +68,14 @@ public final class Attributes {
 
     /** Returns the attributes that existed. */
     public DeleteAttributesResponse delete(DeleteAttributesRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         List<NamedAttribute> named = named(state, cluster, request.attributes());
-        if (request.attributes().stream().anyMatch(each -> !Members.isNothing(each.value()))) {
+        if (request.attributes().stream().anyMatch(each -> !Members.isEmpty(each.value()))) {
             throw ApiErrors.invalid("Attributes are deleted by their names, without values.");
         }
-        quorum.accept(new InstanceCommand.DeleteAttributes(named));
+        log.accept(new InstanceCommand.DeleteAttributes(named));
         EcsArns names = EcsArns.of(state);
         return DeleteAttributesResponse.builder()
                 .attributes(named.stream()
@@ -95,7 +95,7 @@ public final class Attributes {
         if (attributes.isEmpty()) {
             throw ApiErrors.invalid("attributes can not be empty");
         }
-        if (attributes.size() > MOST_CHANGED) {
+        if (attributes.size() > MAX_CHANGED) {
             throw ApiErrors.invalid("There can be at most 10 attributes in one request.");
         }
         var named = new ArrayList<NamedAttribute>();
@@ -156,7 +156,7 @@ public final class Attributes {
         if (name == null && value != null) {
             throw ApiErrors.invalid("attributeName can not be empty where attributeValue is given");
         }
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
         var pages = Pages.of(

@@ -43,22 +43,22 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRe
 /** The operations on container instances. */
 public final class ContainerInstances {
     private static final int PAGE = 100;
-    private static final int MOST_DESCRIBED = 100;
-    private static final int MOST_UPDATED = 10;
+    private static final int MAX_DESCRIBED = 100;
+    private static final int MAX_UPDATED = 10;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public ContainerInstances(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     public RegisterContainerInstanceResponse register(
             AgentModel.RegisterContainerInstanceRequest registering, String accessKeyId) {
         RegisterContainerInstanceRequest request = registering.modelled();
         ApiErrors.checkModel(request, ApiErrors::invalid);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         Registration registration = Registration.of(request);
@@ -81,12 +81,12 @@ public final class ContainerInstances {
                 registration.reservedPorts(),
                 registering.clientToken(),
                 registration.gpus());
-        Reply reply = quorum.accept(key != null ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
+        Reply reply = log.accept(key != null ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
         if (!(reply instanceof EcsReply.WorkerRegistered(WorkerId id))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
         return RegisterContainerInstanceResponse.builder()
-                .containerInstance(view(quorum.state(), id))
+                .containerInstance(view(log.state(), id))
                 .build();
     }
 
@@ -107,16 +107,16 @@ public final class ContainerInstances {
     }
 
     public DeregisterContainerInstanceResponse deregister(DeregisterContainerInstanceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         Worker worker = find(state, refs.instance(cluster, request.containerInstance()), cluster);
         if (worker == null) {
             throw ApiErrors.invalid("The specified container instance does not exist.");
         }
-        quorum.accept(new InstanceCommand.DeregisterWorker(worker.id(), Boolean.TRUE.equals(request.force())));
+        log.accept(new InstanceCommand.DeregisterWorker(worker.id(), Boolean.TRUE.equals(request.force())));
         return DeregisterContainerInstanceResponse.builder()
-                .containerInstance(view(quorum.state(), worker.id()))
+                .containerInstance(view(log.state(), worker.id()))
                 .build();
     }
 
@@ -130,11 +130,11 @@ public final class ContainerInstances {
         if (request.containerInstances().isEmpty()) {
             throw ApiErrors.invalid("Container instance cannot be empty.");
         }
-        if (request.containerInstances().size() > MOST_DESCRIBED) {
+        if (request.containerInstances().size() > MAX_DESCRIBED) {
             throw ApiErrors.invalid("Container Instances cannot have more than 100 elements.");
         }
         ApiErrors.checkModel(request, ApiErrors::invalid);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String cluster = refs.cluster(state, request.cluster()).name();
@@ -167,7 +167,7 @@ public final class ContainerInstances {
         if (request.containerInstances().isEmpty()) {
             throw ApiErrors.invalid("Container Instances cannot be empty.");
         }
-        if (request.containerInstances().size() > MOST_UPDATED) {
+        if (request.containerInstances().size() > MAX_UPDATED) {
             throw ApiErrors.invalid("Container Instances cannot have more than 10 elements.");
         }
         Worker.Status status = switch (request.status()) {
@@ -176,7 +176,7 @@ public final class ContainerInstances {
             case null, default ->
                 throw ApiErrors.invalid("Container instance status should be one of [ACTIVE," + " DRAINING]");
         };
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         List<WorkerId> ids = request.containerInstances().stream()
@@ -186,7 +186,7 @@ public final class ContainerInstances {
                 .distinct()
                 .toList();
         if (!ids.isEmpty()) {
-            quorum.accept(new InstanceCommand.SetWorkerStatus(ids, status));
+            log.accept(new InstanceCommand.SetWorkerStatus(ids, status));
         }
         return updated(request, cluster);
     }
@@ -194,7 +194,7 @@ public final class ContainerInstances {
     /** Container instances that were deregistered have no state that could be changed. */
     private UpdateContainerInstancesStateResponse updated(
             UpdateContainerInstancesStateRequest request, String cluster) {
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         var view = new InstanceView(state);
@@ -223,7 +223,7 @@ public final class ContainerInstances {
     public ListContainerInstancesResponse list(ListContainerInstancesRequest request) {
         String filter = request.filter() == null ? "" : request.filter();
         Query query = filter.isEmpty() ? null : Placement.checkExpression("filter", filter, ApiErrors::invalid);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
         String status = request.statusAsString();

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.ecs.model.Resource;
  */
 record Registration(
         Map<String, String> attributes, Resources resources, List<HostPort> reservedPorts, List<String> gpus) {
-    private static final int LONGEST_ATTRIBUTE = 128;
-    private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_ATTRIBUTE_LENGTH = 128;
+    private static final int MAX_PORT = 65_535;
     private static final int MAX_ATTRIBUTES = 1_000;
     private static final int MAX_RESERVED_PORTS = 10_000;
     private static final int MAX_DEVICES = 256;
@@ -57,7 +57,7 @@ record Registration(
 
     private static String name(Attribute attribute) {
         String name = attribute.name();
-        if (name == null || name.isBlank() || name.length() > LONGEST_ATTRIBUTE) {
+        if (name == null || name.isBlank() || name.length() > MAX_ATTRIBUTE_LENGTH) {
             throw ApiErrors.invalid("Attribute names must have between 1 and 128 characters.");
         }
         return name;
@@ -65,7 +65,7 @@ record Registration(
 
     private static String value(Attribute attribute) {
         String value = attribute.value() == null ? "" : attribute.value();
-        if (value.length() > LONGEST_ATTRIBUTE) {
+        if (value.length() > MAX_ATTRIBUTE_LENGTH) {
             throw ApiErrors.invalid("The value of attribute '" + attribute.name() + "' has more than 128 characters.");
         }
         return value;
@@ -97,7 +97,7 @@ record Registration(
             throw ApiErrors.client(name + " can have at most " + MAX_RESERVED_PORTS + " ports.");
         }
         for (String text : resource.stringSetValue()) {
-            if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > LARGEST_PORT) {
+            if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > MAX_PORT) {
                 throw ApiErrors.client("Invalid port in " + name + ": '" + text + "'.");
             }
             ports.add(new HostPort(Integer.parseInt(text), protocol));
@@ -117,7 +117,7 @@ record Registration(
             if (device.id() == null || device.id().isBlank()) {
                 throw ApiErrors.client("Each of platformDevices must have an id.");
             }
-            if (device.id().length() > LONGEST_ATTRIBUTE) {
+            if (device.id().length() > MAX_ATTRIBUTE_LENGTH) {
                 throw ApiErrors.client("An id in platformDevices has more than 128 characters.");
             }
             if (ids.contains(device.id())) {

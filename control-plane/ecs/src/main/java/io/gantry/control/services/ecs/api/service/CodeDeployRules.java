@@ -36,7 +36,7 @@ final class CodeDeployRules {
         if (ServiceConnectSpec.enabled(spec) != null) {
             throw unsupported("Service Connect");
         }
-        ExternalRules.refuseOfEcs(spec.deploymentConfiguration());
+        ExternalRules.rejectEcsOnlyFeatures(spec.deploymentConfiguration());
         if (spec.loadBalancers().size() != 1 || spec.loadBalancers().getFirst().advancedConfiguration() != null) {
             throw ApiErrors.invalid(
                     "The CODE_DEPLOY deployment controller requires exactly one load balancer, without advancedConfiguration.");
@@ -57,7 +57,7 @@ final class CodeDeployRules {
         if (Boolean.TRUE.equals(request.forceNewDeployment())) {
             throw needsDeployment("Cannot force a new deployment");
         }
-        if (!Members.isNothing(request.serviceConnectConfiguration())) {
+        if (!Members.isEmpty(request.serviceConnectConfiguration())) {
             throw unsupported("Service Connect");
         }
         requireUnchanged("task definition", before.taskDefinition(), taskDefinition);

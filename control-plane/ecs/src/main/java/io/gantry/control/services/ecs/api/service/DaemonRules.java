@@ -57,8 +57,8 @@ final class DaemonRules {
     }
 
     /** The default deployment configuration of a new service. */
-    static DeploymentConfiguration standard(CreateServiceRequest request) {
-        DeploymentConfiguration defaults = DeploymentRules.standard();
+    static DeploymentConfiguration defaultConfiguration(CreateServiceRequest request) {
+        DeploymentConfiguration defaults = DeploymentRules.defaultConfiguration();
         return isDaemon(request)
                 ? defaults.toBuilder()
                         .maximumPercent(FULL)

@@ -14,16 +14,16 @@ import software.amazon.awssdk.services.ecs.model.ThresholdType;
 
 /** Validates the deployment configuration of a service, and fills in defaults. */
 final class DeploymentRules {
-    static final int MOST_PERCENT = 10_000;
+    static final int MAX_PERCENT = 10_000;
 
     private static final int MAX_ALARMS = 100;
-    private static final int MOST_BAKE_MINUTES = 1_440;
+    private static final int MAX_BAKE_MINUTES = 1_440;
     private static final String PATH = "deploymentConfiguration.";
 
     private DeploymentRules() {}
 
     /** The default configuration of a new service. */
-    static DeploymentConfiguration standard() {
+    static DeploymentConfiguration defaultConfiguration() {
         return DeploymentConfiguration.builder()
                 .maximumPercent(200)
                 .minimumHealthyPercent(100)
@@ -80,7 +80,7 @@ final class DeploymentRules {
             throw ApiErrors.invalid(PATH + "alarms cannot be enabled until all nodes are upgraded to feature level 2.");
         }
         if (level < 2
-                && Stages.apply(configuration)
+                && Stages.isStaged(configuration)
                 && Breaker.of(configuration, 0).on()) {
             throw ApiErrors.invalid(
                     PATH
@@ -91,13 +91,13 @@ final class DeploymentRules {
     private static void check(DeploymentConfiguration result) {
         int maximum = result.maximumPercent();
         int minimum = result.minimumHealthyPercent();
-        if (minimum < 0 || maximum < 1 || maximum > MOST_PERCENT || minimum > maximum) {
+        if (minimum < 0 || maximum < 1 || maximum > MAX_PERCENT || minimum > maximum) {
             throw ApiErrors.invalid("minimumHealthyPercent must be at least 0 and not above maximumPercent, which"
                     + " must be between 1 and "
-                    + MOST_PERCENT
+                    + MAX_PERCENT
                     + ".");
         }
-        within("bakeTimeInMinutes", result.bakeTimeInMinutes(), 0, MOST_BAKE_MINUTES);
+        within("bakeTimeInMinutes", result.bakeTimeInMinutes(), 0, MAX_BAKE_MINUTES);
         checkBreaker(result.deploymentCircuitBreaker());
         checkEarly(result.earlySuccessCriteria(), minimum);
         if (hasAlarms(result)
@@ -121,7 +121,7 @@ final class DeploymentRules {
         }
         String path = "deploymentCircuitBreaker.thresholdConfiguration.value";
         boolean counts = threshold.type() == ThresholdType.COUNT;
-        within(path, threshold.value(), 1, counts ? ServiceRules.MOST_TASKS : 100);
+        within(path, threshold.value(), 1, counts ? ServiceRules.MAX_TASKS : 100);
     }
 
     /**

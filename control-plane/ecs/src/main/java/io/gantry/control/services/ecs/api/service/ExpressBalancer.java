@@ -46,7 +46,7 @@ record ExpressBalancer(
             TaskDefinition definition,
             @Nullable NetworkConfiguration network,
             @Nullable String healthCheckPath) {
-        String path = Members.isNothing(healthCheckPath) ? null : healthCheckPath;
+        String path = Members.isEmpty(healthCheckPath) ? null : healthCheckPath;
         if (BalancerAddresses.ranges(state.state()).isEmpty()) {
             if (path != null) {
                 throw ExpressRules.unsupported(

@@ -51,7 +51,7 @@ record ExpressConfiguration(
                 Objects.requireNonNullElse(request.cpu(), CPU),
                 Objects.requireNonNullElse(request.memory(), MEMORY),
                 request.cpuArchitectureAsString(),
-                !Members.isNothing(request.networkConfiguration()),
+                !Members.isEmpty(request.networkConfiguration()),
                 request.primaryContainer());
     }
 
@@ -63,7 +63,7 @@ record ExpressConfiguration(
                 Objects.requireNonNullElse(request.cpu(), cpu),
                 Objects.requireNonNullElse(request.memory(), memory),
                 request.cpuArchitecture() == null ? architecture : request.cpuArchitectureAsString(),
-                awsvpc || !Members.isNothing(request.networkConfiguration()),
+                awsvpc || !Members.isEmpty(request.networkConfiguration()),
                 Objects.requireNonNullElse(request.primaryContainer(), container));
     }
 
@@ -119,7 +119,7 @@ record ExpressConfiguration(
         return main.name().equals(CONTAINER)
                 && main.portMappings().size() == 1
                 && !"udp".equals(main.portMappings().getFirst().protocolAsString())
-                && FargateRules.complaint(definition) == null;
+                && FargateRules.violation(definition) == null;
     }
 
     /** The equivalent task definition. Without awsvpc, tasks publish the port on a free one. */
@@ -157,7 +157,7 @@ record ExpressConfiguration(
 
     private @Nullable LogConfiguration logConfiguration(String region) {
         var logs = container.awsLogsConfiguration();
-        if (logs == null || Members.isNothing(logs)) {
+        if (logs == null || Members.isEmpty(logs)) {
             return null;
         }
         var options = new TreeMap<String, String>();

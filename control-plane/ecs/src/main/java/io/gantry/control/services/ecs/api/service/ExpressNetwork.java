@@ -29,7 +29,7 @@ final class ExpressNetwork {
             TaskDefinition definition,
             @Nullable NetworkConfiguration before,
             @Nullable ExpressGatewayServiceNetworkConfiguration given) {
-        if (Members.isNothing(given) && (before != null || definition.networkMode() != NetworkMode.AWSVPC)) {
+        if (Members.isEmpty(given) && (before != null || definition.networkMode() != NetworkMode.AWSVPC)) {
             return null;
         }
         View view = DefaultVpc.include(state.state());

@@ -4,7 +4,7 @@ import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ecs.api.cluster.Clusters;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
-import io.gantry.control.services.ecs.api.common.Draft;
+import io.gantry.control.services.ecs.api.common.DryRunLog;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
 import io.gantry.control.services.ecs.api.common.Members;
@@ -44,34 +44,34 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
  * ECS.
  */
 public final class ExpressServices {
-    private static final int LONGEST_NAME = 255;
+    private static final int MAX_NAME_LENGTH = 255;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public ExpressServices(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     public CreateExpressGatewayServiceResponse create(CreateExpressGatewayServiceRequest request) {
         ExpressRules.check(request);
-        draft().make(request);
+        dryRun().make(request);
         return make(request);
     }
 
     /** A dry run, so that a rejected request leaves no task definition or load balancer behind. */
-    private ExpressServices draft() {
-        ApiContext copy = context.in(new Draft(quorum.fresh()));
-        return new ExpressServices(copy, EcsRequest.writing(copy, quorum.call()));
+    private ExpressServices dryRun() {
+        ApiContext copy = context.in(new DryRunLog(log.fresh()));
+        return new ExpressServices(copy, EcsRequest.writing(copy, log.call()));
     }
 
     private void createDefaultCluster(@Nullable String given) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String name = new Refs(EcsArns.of(state)).clusterName(given);
         var existing = state.clusters().get(name);
         if (name.equals(Refs.DEFAULT_CLUSTER) && (existing == null || !existing.active())) {
-            new Clusters(quorum.part("cluster"))
+            new Clusters(log.part("cluster"))
                     .create(CreateClusterRequest.builder()
                             .capacityProviders("FARGATE", "FARGATE_SPOT")
                             .build());
@@ -80,7 +80,7 @@ public final class ExpressServices {
 
     private CreateExpressGatewayServiceResponse make(CreateExpressGatewayServiceRequest request) {
         createDefaultCluster(request.cluster());
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         String cluster =
                 new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
         String name = request.serviceName() == null ? name() : request.serviceName();
@@ -103,7 +103,7 @@ public final class ExpressServices {
                     .healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
         }
         var scaling = ExpressScalingPlan.of(state.state(), key, 1, balancer != null, request.scalingTarget());
-        new Services(context, quorum)
+        new Services(context, log)
                 .create(
                         create.desiredCount(scaling.desiredCount()).build(),
                         spec -> spec.toBuilder()
@@ -118,13 +118,13 @@ public final class ExpressServices {
 
     private void commit(ExpressScalingPlan scaling) {
         if (scaling.command() != null) {
-            quorum.part("scaling").accept(scaling.command());
+            log.part("scaling").accept(scaling.command());
         }
     }
 
     /** The same for each attempt of a call that a client repeats. */
     private String name() {
-        Token call = quorum.call();
+        Token call = log.call();
         String seed = call == null ? Long.toString(context.ids().deployment()) : call.toString();
         UUID id = UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8));
         return "express-" + id.toString().substring(0, 8);
@@ -134,7 +134,7 @@ public final class ExpressServices {
             String definition,
             @Nullable NetworkConfiguration before,
             @Nullable ExpressGatewayServiceNetworkConfiguration given) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
         return ExpressNetwork.resolve(state, row.definition(), before, given);
     }
@@ -145,24 +145,24 @@ public final class ExpressServices {
             String definition,
             @Nullable NetworkConfiguration network,
             @Nullable String healthCheckPath) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
         ExpressBalancer balancer = ExpressBalancer.plan(state, key, row.definition(), network, healthCheckPath);
         if (balancer != null) {
-            quorum.part("ingress").accept(balancer.command());
+            log.part("ingress").accept(balancer.command());
         }
         return balancer;
     }
 
     private static String family(ServiceKey key) {
         String family = key.cluster() + '-' + key.name();
-        return family.substring(0, Math.min(family.length(), LONGEST_NAME));
+        return family.substring(0, Math.min(family.length(), MAX_NAME_LENGTH));
     }
 
     /** A revision of the service's own family, in a commit of its own. */
     private String register(ServiceKey key, ExpressConfiguration configuration) {
-        String region = EcsArns.of(quorum.state()).realm().region();
-        return new TaskDefinitions(quorum.part("definition"))
+        String region = EcsArns.of(log.state()).realm().region();
+        return new TaskDefinitions(log.part("definition"))
                 .register(configuration.definition(family(key), region))
                 .taskDefinition()
                 .taskDefinitionArn();
@@ -181,7 +181,7 @@ public final class ExpressServices {
     }
 
     public DescribeExpressGatewayServiceResponse describe(DescribeExpressGatewayServiceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         Service service = state.services().get(key(state, request.serviceArn()));
         if (service == null || !ExpressView.isExpress(service)) {
             throw (EcsException) ResourceNotFoundException.builder()
@@ -196,12 +196,12 @@ public final class ExpressServices {
 
     public UpdateExpressGatewayServiceResponse update(UpdateExpressGatewayServiceRequest request) {
         ExpressRules.check(request);
-        draft().change(request);
+        dryRun().change(request);
         return change(request);
     }
 
     private UpdateExpressGatewayServiceResponse change(UpdateExpressGatewayServiceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ServiceKey key = key(state, request.serviceArn());
         Service service = express(state, key);
         String definition = null;
@@ -210,7 +210,7 @@ public final class ExpressServices {
         } else if (ExpressRules.describes(request) || movesToAwsvpc(service, request)) {
             definition = register(key, present(state, service).with(request));
         }
-        NetworkConfiguration network = definition == null && Members.isNothing(request.networkConfiguration())
+        NetworkConfiguration network = definition == null && Members.isEmpty(request.networkConfiguration())
                 ? null
                 : network(
                         Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
@@ -221,7 +221,7 @@ public final class ExpressServices {
                 .service(key.name())
                 .taskDefinition(definition)
                 .networkConfiguration(network);
-        if (definition != null || network != null || !Members.isNothing(request.healthCheckPath())) {
+        if (definition != null || network != null || !Members.isEmpty(request.healthCheckPath())) {
             ExpressBalancer balancer = putBalancer(
                     key,
                     Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
@@ -241,7 +241,7 @@ public final class ExpressServices {
         if (scaling.desiredCount() != service.desiredCount()) {
             update.desiredCount(scaling.desiredCount());
         }
-        new Services(context, quorum).update(update.build());
+        new Services(context, log).update(update.build());
         commit(scaling);
         return UpdateExpressGatewayServiceResponse.builder()
                 .service(view().updated(service(key)))
@@ -250,7 +250,7 @@ public final class ExpressServices {
 
     /** Only the service's own task definition is changed, not one that the user has registered. */
     private static boolean movesToAwsvpc(Service service, UpdateExpressGatewayServiceRequest request) {
-        return !Members.isNothing(request.networkConfiguration())
+        return !Members.isEmpty(request.networkConfiguration())
                 && service.spec().networkConfiguration() == null
                 && service.primary().taskDefinition().family().equals(family(service.key()));
     }
@@ -262,12 +262,12 @@ public final class ExpressServices {
     }
 
     public DeleteExpressGatewayServiceResponse delete(DeleteExpressGatewayServiceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ServiceKey key = key(state, request.serviceArn());
-        if (!quorum.isRetry()) {
+        if (!log.isRetry()) {
             express(state, key);
         }
-        quorum.accept(new ServiceCommand.DeleteService(key, true));
+        log.accept(new ServiceCommand.DeleteService(key, true));
         return DeleteExpressGatewayServiceResponse.builder()
                 .service(view().of(service(key), false))
                 .build();
@@ -291,7 +291,7 @@ public final class ExpressServices {
     }
 
     private Service service(ServiceKey key) {
-        Service service = quorum.state().services().get(key);
+        Service service = log.state().services().get(key);
         if (service == null) {
             throw ApiErrors.noService();
         }
@@ -299,6 +299,6 @@ public final class ExpressServices {
     }
 
     private ExpressView view() {
-        return new ExpressView(quorum.state());
+        return new ExpressView(log.state());
     }
 }

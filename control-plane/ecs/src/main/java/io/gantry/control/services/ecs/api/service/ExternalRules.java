@@ -68,7 +68,7 @@ final class ExternalRules {
         if (!isExternal(request.deploymentController())) {
             return;
         }
-        refuseDaemon(request.schedulingStrategy());
+        rejectDaemon(request.schedulingStrategy());
         if (request.taskDefinition() != null) {
             throw ApiErrors.invalid(
                     request.taskDefinition().isBlank()
@@ -81,7 +81,7 @@ final class ExternalRules {
         mustBeNull("PlatformVersion", request.platformVersion());
         mustBeNull("LoadBalancers", request.loadBalancers());
         mustBeNull("ServiceRegistries", request.serviceRegistries());
-        if (!Members.isNothing(request.serviceConnectConfiguration())) {
+        if (!Members.isEmpty(request.serviceConnectConfiguration())) {
             throw ApiErrors.invalid("The EXTERNAL deployment controller type is not supported for services using"
                     + " Service Connect.");
         }
@@ -89,12 +89,12 @@ final class ExternalRules {
     }
 
     private static void mustBeNull(String name, @Nullable Object value) {
-        if (!Members.isNothing(value)) {
+        if (!Members.isEmpty(value)) {
             throw ApiErrors.invalid(name + " must be null.");
         }
     }
 
-    private static void refuseDaemon(@Nullable SchedulingStrategy strategy) {
+    private static void rejectDaemon(@Nullable SchedulingStrategy strategy) {
         if (strategy == SchedulingStrategy.DAEMON) {
             throw ApiErrors.invalid("The EXTERNAL deployment controller type is not supported for services using"
                     + " the DAEMON scheduling strategy.");
@@ -106,14 +106,14 @@ final class ExternalRules {
         if (given == null) {
             return;
         }
-        refuseOfEcs(given);
-        Members.refuseAllBut(CONFIGURATION, given, PATH, ApiErrors::invalid);
-        refuseCustom("maximumPercent", given.maximumPercent(), DOUBLE);
-        refuseCustom("minimumHealthyPercent", given.minimumHealthyPercent(), FULL);
+        rejectEcsOnlyFeatures(given);
+        Members.rejectAllBut(CONFIGURATION, given, PATH, ApiErrors::invalid);
+        rejectCustom("maximumPercent", given.maximumPercent(), DOUBLE);
+        rejectCustom("minimumHealthyPercent", given.minimumHealthyPercent(), FULL);
     }
 
     /** Rejects the features that need the ECS deployment controller. */
-    static void refuseOfEcs(DeploymentConfiguration configuration) {
+    static void rejectEcsOnlyFeatures(DeploymentConfiguration configuration) {
         var breaker = configuration.deploymentCircuitBreaker();
         if (breaker != null && Boolean.TRUE.equals(breaker.enable())) {
             throw ApiErrors.invalid("Deployment circuit breaker" + ONLY_ECS);
@@ -128,7 +128,7 @@ final class ExternalRules {
         }
     }
 
-    private static void refuseCustom(String name, @Nullable Integer value, int standard) {
+    private static void rejectCustom(String name, @Nullable Integer value, int standard) {
         if (value != null && value != standard) {
             throw ApiErrors.invalid("You can't specify a custom "
                     + PATH
@@ -145,7 +145,7 @@ final class ExternalRules {
     static void check(Service before, boolean external, UpdateServiceRequest request) {
         for (SdkField<?> field : request.sdkFields()) {
             String name = field.locationName();
-            if (!UPDATE.contains(name) && !Members.isNothing(field.getValueOrDefault(request))) {
+            if (!UPDATE.contains(name) && !Members.isEmpty(field.getValueOrDefault(request))) {
                 throw ApiErrors.invalid("Unable to update "
                         + name
                         + " on services with an EXTERNAL deployment controller."
@@ -156,12 +156,12 @@ final class ExternalRules {
             if (ServiceConnectSpec.enabled(before) != null) {
                 throw ApiErrors.invalid("Disable Service Connect before changing the deployment controller.");
             }
-            refuseOfEcs(before.deploymentConfiguration());
+            rejectEcsOnlyFeatures(before.deploymentConfiguration());
         }
     }
 
     /** The configuration of a service without what its task sets have. */
-    static Service bare(Service spec) {
+    static Service withoutTaskSetMembers(Service spec) {
         DeploymentConfiguration configuration = spec.deploymentConfiguration();
         return spec.toBuilder()
                 .taskDefinition(null)
@@ -179,11 +179,11 @@ final class ExternalRules {
     }
 
     /** The configuration of a service whose primary task set is handed over to ECS. */
-    static Service takenBack(Service spec) {
+    static Service withEcsController(Service spec) {
         DeploymentConfiguration before = spec.deploymentConfiguration();
         return spec.toBuilder()
                 .deploymentController((DeploymentController) null)
-                .deploymentConfiguration(DeploymentRules.standard().toBuilder()
+                .deploymentConfiguration(DeploymentRules.defaultConfiguration().toBuilder()
                         .maximumPercent(before.maximumPercent())
                         .minimumHealthyPercent(before.minimumHealthyPercent())
                         .build())

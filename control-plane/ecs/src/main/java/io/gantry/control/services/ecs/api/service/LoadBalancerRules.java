@@ -47,7 +47,7 @@ final class LoadBalancerRules {
     static void validate(ClusterState state, Service spec, TaskDefinition definition) {
         new LoadBalancerRules(state, definition, spec.networkConfiguration())
                 .validate(spec.loadBalancers(), OF_SERVICE);
-        if (Stages.apply(spec.deploymentConfiguration())
+        if (Stages.isStaged(spec.deploymentConfiguration())
                 && spec.loadBalancers().stream().anyMatch(each -> each.advancedConfiguration() == null)) {
             throw ApiErrors.invalid(
                     "advancedConfiguration field is required for all loadBalancers when using the %s deployment strategy."
@@ -68,7 +68,7 @@ final class LoadBalancerRules {
             throw ApiErrors.invalid("load balancers can have at most 5 items.");
         }
         for (LoadBalancer balancer : balancers) {
-            Members.refuseAllBut(supported, balancer, "loadBalancers.", ApiErrors::invalid);
+            Members.rejectAllBut(supported, balancer, "loadBalancers.", ApiErrors::invalid);
             require(balancer.targetGroupArn(), "targetGroupArn");
             require(balancer.containerName(), "containerName");
             require(balancer.containerPort(), "containerPort");
@@ -84,7 +84,7 @@ final class LoadBalancerRules {
     }
 
     private static void require(@Nullable Object value, String member) {
-        if (Members.isNothing(value)) {
+        if (Members.isEmpty(value)) {
             throw ApiErrors.invalid("loadBalancers." + member + " can not be blank.");
         }
     }
@@ -148,7 +148,7 @@ final class LoadBalancerRules {
             throw unassociated(primary);
         }
         validateRule(production, primary, alternate);
-        if (!Members.isNothing(advanced.testListenerRule())) {
+        if (!Members.isEmpty(advanced.testListenerRule())) {
             validateRule(advanced.testListenerRule(), primary, alternate);
         }
     }

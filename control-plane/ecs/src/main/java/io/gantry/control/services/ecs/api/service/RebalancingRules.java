@@ -26,7 +26,7 @@ final class RebalancingRules {
     static Service begin(Service spec, @Nullable AvailabilityZoneRebalancing asked) {
         AvailabilityZoneRebalancing wanted = asked != null
                 ? asked
-                : complaint(spec) == null ? AvailabilityZoneRebalancing.ENABLED : AvailabilityZoneRebalancing.DISABLED;
+                : violation(spec) == null ? AvailabilityZoneRebalancing.ENABLED : AvailabilityZoneRebalancing.DISABLED;
         return checked(spec, wanted);
     }
 
@@ -38,7 +38,7 @@ final class RebalancingRules {
     }
 
     private static Service checked(Service spec, AvailabilityZoneRebalancing wanted) {
-        String violation = complaint(spec);
+        String violation = violation(spec);
         if (wanted == AvailabilityZoneRebalancing.ENABLED && violation != null) {
             throw ApiErrors.invalid("Availability Zone Rebalancing does not support " + violation);
         }
@@ -46,7 +46,7 @@ final class RebalancingRules {
     }
 
     /** The feature of a service that rules out rebalancing; null for none. */
-    private static @Nullable String complaint(Service spec) {
+    private static @Nullable String violation(Service spec) {
         if (spec.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             return "the DAEMON scheduling strategy";
         }

@@ -29,7 +29,7 @@ final class RegistryRules {
             throw ApiErrors.invalid("service registries can have at most 1 items.");
         }
         for (ServiceRegistry registry : registries) {
-            if (Members.isNothing(registry.registryArn())) {
+            if (Members.isEmpty(registry.registryArn())) {
                 throw ApiErrors.invalid("serviceRegistries.registryArn can not be blank.");
             }
             var service = CloudMapServices.find(state.state(), registry.registryArn());

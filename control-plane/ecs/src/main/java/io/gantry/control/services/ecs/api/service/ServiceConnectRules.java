@@ -55,11 +55,11 @@ final class ServiceConnectRules {
             var disabled = ServiceConnectConfiguration.builder().enabled(false).build();
             return new ServiceConnectSpec("", disabled).storedIn(spec);
         }
-        Members.refuseAllBut(OF_CONFIGURATION, given, PATH, ApiErrors::invalid);
+        Members.rejectAllBut(OF_CONFIGURATION, given, PATH, ApiErrors::invalid);
         if (given.services().size() > MAX_SERVICES) {
             throw ApiErrors.invalid(PATH + "services can have at most " + MAX_SERVICES + " items.");
         }
-        String reference = Members.isNothing(given.namespace()) ? defaultNamespace(cluster) : given.namespace();
+        String reference = Members.isEmpty(given.namespace()) ? defaultNamespace(cluster) : given.namespace();
         var namespace = Namespaces.existing(state, reference);
         var completed = given.toBuilder().namespace(reference);
         if (given.hasServices()) {
@@ -80,8 +80,8 @@ final class ServiceConnectRules {
     }
 
     private static ServiceConnectService completed(ServiceConnectService service, String namespace) {
-        Members.refuseAllBut(OF_SERVICE, service, PATH + "services.", ApiErrors::invalid);
-        String name = Members.isNothing(service.discoveryName()) ? service.portName() : service.discoveryName();
+        Members.rejectAllBut(OF_SERVICE, service, PATH + "services.", ApiErrors::invalid);
+        String name = Members.isEmpty(service.discoveryName()) ? service.portName() : service.discoveryName();
         require(
                 DISCOVERY_NAME,
                 name,
@@ -99,7 +99,7 @@ final class ServiceConnectRules {
     }
 
     private static ServiceConnectClientAlias completed(ServiceConnectClientAlias alias, String defaultName) {
-        String name = Members.isNothing(alias.dnsName()) ? defaultName : alias.dnsName();
+        String name = Members.isEmpty(alias.dnsName()) ? defaultName : alias.dnsName();
         require(
                 DNS_NAME,
                 name,

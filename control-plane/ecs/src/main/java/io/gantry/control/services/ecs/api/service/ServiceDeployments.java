@@ -34,14 +34,14 @@ import software.amazon.awssdk.services.ecs.model.StopServiceDeploymentStopType;
 public final class ServiceDeployments {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}");
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public ServiceDeployments(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public ListServiceDeploymentsResponse list(ListServiceDeploymentsRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String cluster = refs.cluster(state, cluster(request)).name();
@@ -75,7 +75,7 @@ public final class ServiceDeployments {
 
     public DescribeServiceDeploymentsResponse describe(DescribeServiceDeploymentsRequest request) {
         DeploymentListing.checkCount("serviceDeploymentArns", request.serviceDeploymentArns());
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         var view = new ServiceDeploymentView(state);
         var found = new ArrayList<software.amazon.awssdk.services.ecs.model.ServiceDeployment>();
@@ -96,7 +96,7 @@ public final class ServiceDeployments {
 
     public DescribeServiceRevisionsResponse revisions(DescribeServiceRevisionsRequest request) {
         DeploymentListing.checkCount("serviceRevisionArns", request.serviceRevisionArns());
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         var view = new ServiceDeploymentView(state);
         var found = new ArrayList<software.amazon.awssdk.services.ecs.model.ServiceRevision>();
@@ -136,19 +136,18 @@ public final class ServiceDeployments {
     }
 
     public StopServiceDeploymentResponse stop(StopServiceDeploymentRequest request) {
-        var refs = new Refs(EcsArns.of(quorum.fresh()));
+        var refs = new Refs(EcsArns.of(log.fresh()));
         boolean abort = request.stopType() == StopServiceDeploymentStopType.ABORT;
-        quorum.accept(
-                new ServiceCommand.StopServiceDeployment(deployment(refs, request.serviceDeploymentArn()), !abort));
+        log.accept(new ServiceCommand.StopServiceDeployment(deployment(refs, request.serviceDeploymentArn()), !abort));
         return StopServiceDeploymentResponse.builder()
                 .serviceDeploymentArn(request.serviceDeploymentArn())
                 .build();
     }
 
     public ContinueServiceDeploymentResponse decide(ContinueServiceDeploymentRequest request) {
-        var refs = new Refs(EcsArns.of(quorum.fresh()));
+        var refs = new Refs(EcsArns.of(log.fresh()));
         boolean back = request.action() == DeploymentLifecycleHookAction.ROLLBACK;
-        quorum.accept(new ServiceCommand.ContinueServiceDeployment(
+        log.accept(new ServiceCommand.ContinueServiceDeployment(
                 deployment(refs, request.serviceDeploymentArn()), request.hookId(), back));
         return ContinueServiceDeploymentResponse.builder()
                 .serviceDeploymentArn(request.serviceDeploymentArn())

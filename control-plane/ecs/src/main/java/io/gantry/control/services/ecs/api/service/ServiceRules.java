@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 /** Validates CreateService and UpdateService, and builds the service's configuration. */
 final class ServiceRules {
     /** ECS's quota; it also keeps counts far from overflowing. */
-    static final int MOST_TASKS = 5_000;
+    static final int MAX_TASKS = 5_000;
 
     private ServiceRules() {}
 
@@ -28,7 +28,7 @@ final class ServiceRules {
         Function<String, EcsException> invalid = ApiErrors::invalid;
         ExternalRules.check(request);
         if (CodeDeployRules.isCodeDeploy(request.deploymentController())
-                && !Members.isNothing(request.serviceConnectConfiguration())) {
+                && !Members.isEmpty(request.serviceConnectConfiguration())) {
             throw CodeDeployRules.unsupported("Service Connect");
         }
         boolean external = ExternalRules.isExternal(request.deploymentController());
@@ -47,7 +47,7 @@ final class ServiceRules {
             throw ApiErrors.invalid("TaskDefinition can not be blank.");
         }
         ApiErrors.checkModel(request, invalid);
-        if (!Members.isNothing(request.role()) && request.loadBalancers().isEmpty()) {
+        if (!Members.isEmpty(request.role()) && request.loadBalancers().isEmpty()) {
             throw ApiErrors.invalid("'role' is only valid for services that use load balancers.");
         }
         DaemonRules.check(request);
@@ -75,8 +75,8 @@ final class ServiceRules {
     }
 
     private static void checkCount(int desired) {
-        if (desired < 0 || desired > MOST_TASKS) {
-            throw ApiErrors.invalid("desiredCount must be between 0 and " + MOST_TASKS + ".");
+        if (desired < 0 || desired > MAX_TASKS) {
+            throw ApiErrors.invalid("desiredCount must be between 0 and " + MAX_TASKS + ".");
         }
     }
 
@@ -99,8 +99,8 @@ final class ServiceRules {
     static Service spec(CreateServiceRequest request, @Nullable String taskDefinition, String creator) {
         return Service.builder()
                 .taskDefinition(taskDefinition)
-                .deploymentConfiguration(
-                        DeploymentRules.merged(DaemonRules.standard(request), request.deploymentConfiguration()))
+                .deploymentConfiguration(DeploymentRules.merged(
+                        DaemonRules.defaultConfiguration(request), request.deploymentConfiguration()))
                 .placementConstraints(List.copyOf(request.placementConstraints()))
                 .placementStrategy(List.copyOf(request.placementStrategy()))
                 .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))

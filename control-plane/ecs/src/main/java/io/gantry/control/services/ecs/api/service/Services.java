@@ -55,19 +55,19 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 /** The operations on services. */
 public final class Services {
 
-    private static final int PAGE = 10;
-    private static final int LARGEST_PAGE = 100;
-    private static final int MOST_DESCRIBED = 10;
+    private static final int DEFAULT_PAGE_SIZE = 10;
+    private static final int MAX_PAGE_SIZE = 100;
+    private static final int MAX_DESCRIBED = 10;
 
     /** A service in the middle of a roll-out changes many times a second. */
-    private static final int MOST_TRIES = 20;
+    private static final int MAX_ATTEMPTS = 20;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public Services(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     public CreateServiceResponse create(CreateServiceRequest request) {
@@ -82,14 +82,14 @@ public final class Services {
     public CreateServiceResponse create(
             CreateServiceRequest request, UnaryOperator<software.amazon.awssdk.services.ecs.model.Service> more) {
         ServiceRules.check(request);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         Cluster cluster = new Refs(names).cluster(state, request.cluster());
         var key = new ServiceKey(cluster.name(), request.serviceName());
         boolean external = ExternalRules.isExternal(request.deploymentController());
         TaskDefinitionRow row = external ? null : new Refs(names).activeDefinition(state, request.taskDefinition());
         var spec = row == null
-                ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
+                ? ExternalRules.withoutTaskSetMembers(ServiceRules.spec(request, null, names.root()))
                 : ServiceConnectRules.configured(
                         state, cluster, spec(state, request, cluster, row), request.serviceConnectConfiguration());
         spec = LaunchVolumeRules.ofService(state, spec, request.volumeConfigurations(), row);
@@ -105,7 +105,7 @@ public final class Services {
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
-        quorum.accept(new ServiceCommand.CreateService(
+        log.accept(new ServiceCommand.CreateService(
                 key,
                 RebalancingRules.begin(more.apply(spec), request.availabilityZoneRebalancing()),
                 Objects.requireNonNullElse(request.desiredCount(), 0),
@@ -130,7 +130,7 @@ public final class Services {
     }
 
     private software.amazon.awssdk.services.ecs.model.Service describe(ServiceKey key, boolean tagged) {
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         Service service = state.services().get(key);
         if (service == null) {
             throw ApiErrors.noService();
@@ -140,19 +140,19 @@ public final class Services {
 
     public UpdateServiceResponse update(UpdateServiceRequest request) {
         ServiceRules.check(request);
-        ClusterState state = quorum.fresh();
-        for (int tries = 0; tries < MOST_TRIES; tries++) {
+        ClusterState state = log.fresh();
+        for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             ServiceCommand.UpdateService update = update(state, request);
             Reply reply = onlyScales(request) && !namesExecutionRole(state, update.service())
-                    ? quorum.commitKeepingLauncher(update)
-                    : quorum.commit(update);
+                    ? log.commitKeepingLaunchingPrincipal(update)
+                    : log.commit(update);
             if (!(reply instanceof Refused refused && refused.cause() == Cause.STALE)) {
                 ApiErrors.check(reply);
                 return UpdateServiceResponse.builder()
                         .service(describe(update.service(), false))
                         .build();
             }
-            state = quorum.state();
+            state = log.state();
         }
         throw ApiErrors.unavailable("The service keeps changing. Please try again.");
     }
@@ -189,7 +189,7 @@ public final class Services {
             return external(service, request);
         }
         TaskDefinitionKey running = running(service);
-        var before = service.external() ? ExternalRules.takenBack(service.spec()) : service.spec();
+        var before = service.external() ? ExternalRules.withEcsController(service.spec()) : service.spec();
         DaemonRules.check(before, request);
         TaskDefinitionKey wanted = request.taskDefinition() == null
                 ? running
@@ -262,7 +262,7 @@ public final class Services {
 
     private static ServiceCommand.UpdateService external(Service service, UpdateServiceRequest request) {
         ExternalRules.check(service.spec(), service.external(), request);
-        var before = service.external() ? service.spec() : ExternalRules.bare(service.spec());
+        var before = service.external() ? service.spec() : ExternalRules.withoutTaskSetMembers(service.spec());
         return withTaskSets(service, before, request);
     }
 
@@ -301,11 +301,11 @@ public final class Services {
     }
 
     public DeleteServiceResponse delete(DeleteServiceRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         ServiceKey key = refs.service(cluster, request.service());
-        quorum.accept(new ServiceCommand.DeleteService(key, Boolean.TRUE.equals(request.force())));
+        log.accept(new ServiceCommand.DeleteService(key, Boolean.TRUE.equals(request.force())));
         return DeleteServiceResponse.builder().service(describe(key, false)).build();
     }
 
@@ -313,11 +313,11 @@ public final class Services {
         if (request.services().isEmpty()) {
             throw ApiErrors.invalid("Services cannot be empty.");
         }
-        if (request.services().size() > MOST_DESCRIBED) {
+        if (request.services().size() > MAX_DESCRIBED) {
             throw ApiErrors.invalid("Services cannot have more than 10 elements.");
         }
         ApiErrors.checkModel(request, ApiErrors::invalid);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String cluster = refs.cluster(state, request.cluster()).name();
@@ -341,13 +341,13 @@ public final class Services {
     }
 
     public ListServicesResponse list(ListServicesRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         String cluster = new Refs(names).cluster(state, request.cluster()).name();
         var pages = Pages.of(
                 ApiErrors::invalid,
-                PAGE,
-                LARGEST_PAGE,
+                DEFAULT_PAGE_SIZE,
+                MAX_PAGE_SIZE,
                 request.maxResults(),
                 request.nextToken(),
                 List.of(

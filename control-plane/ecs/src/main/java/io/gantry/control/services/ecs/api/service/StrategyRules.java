@@ -18,10 +18,10 @@ import software.amazon.awssdk.services.ecs.model.LinearConfiguration;
  * load balancer: without one, they keep their times and hooks, and only the weights move.
  */
 final class StrategyRules {
-    private static final int MOST_BAKE_MINUTES = 1_440;
-    private static final int MOST_HOOK_MINUTES = 1_440;
-    private static final int MOST_PAUSE_MINUTES = 20_160;
-    private static final int MOST_HOOKS = 10;
+    private static final int MAX_BAKE_MINUTES = 1_440;
+    private static final int MAX_HOOK_MINUTES = 1_440;
+    private static final int MAX_PAUSE_MINUTES = 20_160;
+    private static final int MAX_HOOKS = 10;
     private static final String HOOKS = "deploymentConfiguration.lifecycleHooks.";
 
     private static final Set<DeploymentLifecycleHookStage> NEVER_PAUSED = Set.of(
@@ -33,7 +33,7 @@ final class StrategyRules {
     static DeploymentConfiguration applied(DeploymentConfiguration.Builder merged, DeploymentConfiguration given) {
         DeploymentConfiguration before = merged.build();
         DeploymentStrategy strategy = before.strategy();
-        refuseOthers(strategy, given);
+        rejectOtherStrategies(strategy, given);
         if (strategy == null || strategy == DeploymentStrategy.ROLLING) {
             return merged.lifecycleHooks((List<DeploymentLifecycleHook>) null)
                     .linearConfiguration((LinearConfiguration) null)
@@ -42,9 +42,9 @@ final class StrategyRules {
         }
         if (given.hasLifecycleHooks()) {
             given.lifecycleHooks().forEach(StrategyRules::check);
-            if (given.lifecycleHooks().size() > MOST_HOOKS) {
+            if (given.lifecycleHooks().size() > MAX_HOOKS) {
                 throw ApiErrors.invalid(
-                        "deploymentConfiguration.lifecycleHooks can have up to " + MOST_HOOKS + " elements.");
+                        "deploymentConfiguration.lifecycleHooks can have up to " + MAX_HOOKS + " elements.");
             }
             merged.lifecycleHooks(given.lifecycleHooks());
         }
@@ -64,7 +64,7 @@ final class StrategyRules {
                 .build();
     }
 
-    private static void refuseOthers(@Nullable DeploymentStrategy strategy, DeploymentConfiguration given) {
+    private static void rejectOtherStrategies(@Nullable DeploymentStrategy strategy, DeploymentConfiguration given) {
         boolean rolling = strategy == null || strategy == DeploymentStrategy.ROLLING;
         if (rolling && !given.lifecycleHooks().isEmpty()) {
             throw misplaced("lifecycleHooks", "ROLLING");
@@ -96,7 +96,7 @@ final class StrategyRules {
         Integer minutes = effective == null ? null : effective.stepBakeTimeInMinutes();
         DeploymentRules.within("linearConfiguration.stepPercent", percent, 3, 100);
         tenths("linearConfiguration.stepPercent", percent);
-        DeploymentRules.within("linearConfiguration.stepBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
+        DeploymentRules.within("linearConfiguration.stepBakeTimeInMinutes", minutes, 0, MAX_BAKE_MINUTES);
         return LinearConfiguration.builder()
                 .stepPercent(percent == null ? 10.0 : percent)
                 .stepBakeTimeInMinutes(minutes == null ? 6 : minutes)
@@ -110,7 +110,7 @@ final class StrategyRules {
         Integer minutes = effective == null ? null : effective.canaryBakeTimeInMinutes();
         DeploymentRules.within("canaryConfiguration.canaryPercent", percent, 0.1, 100);
         tenths("canaryConfiguration.canaryPercent", percent);
-        DeploymentRules.within("canaryConfiguration.canaryBakeTimeInMinutes", minutes, 0, MOST_BAKE_MINUTES);
+        DeploymentRules.within("canaryConfiguration.canaryBakeTimeInMinutes", minutes, 0, MAX_BAKE_MINUTES);
         return CanaryConfiguration.builder()
                 .canaryPercent(percent == null ? 5.0 : percent)
                 .canaryBakeTimeInMinutes(minutes == null ? 10 : minutes)
@@ -145,7 +145,7 @@ final class StrategyRules {
                     "lifecycleHooks.timeoutConfiguration.timeoutInMinutes",
                     timeout.timeoutInMinutes(),
                     1,
-                    pause ? MOST_PAUSE_MINUTES : MOST_HOOK_MINUTES);
+                    pause ? MAX_PAUSE_MINUTES : MAX_HOOK_MINUTES);
         }
     }
 

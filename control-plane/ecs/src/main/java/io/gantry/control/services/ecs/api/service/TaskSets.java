@@ -43,18 +43,18 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskSetResponse;
 /** The operations on task sets. */
 public final class TaskSets {
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public TaskSets(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     /** A task set as a request names it, which need not exist. */
     private record Ref(ServiceKey service, long number) {}
 
     private Ref ref(@Nullable String cluster, String service, String taskSet) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         ServiceKey key = refs.service(refs.cluster(state, cluster).name(), service);
         rejectCodeDeploy(state, key);
@@ -71,11 +71,11 @@ public final class TaskSets {
 
     public CreateTaskSetResponse create(CreateTaskSetRequest request) {
         TaskSetRules.check(request);
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         ServiceCommand.CreateTaskSet create =
                 command(state, request, context.ids().deployment());
         rejectCodeDeploy(state, create.service());
-        Reply reply = quorum.accept(create);
+        Reply reply = log.accept(create);
         long number = reply instanceof EcsReply.TaskSetMade made ? made.number() : 0;
         return CreateTaskSetResponse.builder()
                 .taskSet(described(new Ref(create.service(), number), true))
@@ -119,13 +119,13 @@ public final class TaskSets {
     public UpdateTaskSetResponse update(UpdateTaskSetRequest request) {
         var scale = TaskSetRules.scale(request.scale());
         Ref ref = ref(request.cluster(), request.service(), request.taskSet());
-        quorum.accept(new ServiceCommand.ScaleTaskSet(ref.service(), ref.number(), scale));
+        log.accept(new ServiceCommand.ScaleTaskSet(ref.service(), ref.number(), scale));
         return UpdateTaskSetResponse.builder().taskSet(described(ref, false)).build();
     }
 
-    public UpdateServicePrimaryTaskSetResponse lead(UpdateServicePrimaryTaskSetRequest request) {
+    public UpdateServicePrimaryTaskSetResponse updatePrimary(UpdateServicePrimaryTaskSetRequest request) {
         Ref ref = ref(request.cluster(), request.service(), request.primaryTaskSet());
-        quorum.accept(new ServiceCommand.LeadTaskSet(ref.service(), ref.number()));
+        log.accept(new ServiceCommand.LeadTaskSet(ref.service(), ref.number()));
         return UpdateServicePrimaryTaskSetResponse.builder()
                 .taskSet(described(ref, false))
                 .build();
@@ -134,12 +134,12 @@ public final class TaskSets {
     public DeleteTaskSetResponse delete(DeleteTaskSetRequest request) {
         Ref ref = ref(request.cluster(), request.service(), request.taskSet());
         boolean force = Boolean.TRUE.equals(request.force());
-        quorum.accept(new ServiceCommand.DeleteTaskSet(ref.service(), ref.number(), force));
+        log.accept(new ServiceCommand.DeleteTaskSet(ref.service(), ref.number(), force));
         return DeleteTaskSetResponse.builder().taskSet(described(ref, false)).build();
     }
 
     private TaskSet described(Ref ref, boolean tagged) {
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         var view = new TaskSetView(EcsArns.of(state));
         Service service = state.services().get(ref.service());
         Deployment found = service == null ? null : service.deployment(ref.number());
@@ -150,7 +150,7 @@ public final class TaskSets {
 
     /** Describes all task sets if the request names none. */
     public DescribeTaskSetsResponse describe(DescribeTaskSetsRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         ServiceKey key = refs.service(refs.cluster(state, request.cluster()).name(), request.service());

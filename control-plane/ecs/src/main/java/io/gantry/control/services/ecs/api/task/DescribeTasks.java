@@ -8,7 +8,7 @@ import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Views;
-import io.gantry.control.services.ecs.api.task.TaskTexts.Text;
+import io.gantry.control.services.ecs.api.task.TaskJsonCache.Text;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,32 +21,32 @@ import software.amazon.awssdk.services.ecs.model.TaskField;
 
 /** Describes the tasks that a request names, as they are in one state. */
 public final class DescribeTasks implements JsonAnswer {
-    private static final int MOST = 100;
+    private static final int MAX_TASKS = 100;
     private static final byte[] BEGINNING = "{\"tasks\":[".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END = "],".getBytes(StandardCharsets.US_ASCII);
 
     private final ClusterState state;
     private final boolean tagged;
-    private final List<Text> found = new ArrayList<>(MOST);
+    private final List<Text> found = new ArrayList<>(MAX_TASKS);
     private final List<Failure> failures = new ArrayList<>();
 
     /** The JSON of tasks, cached across requests. Thread-safe. */
-    public static final class Memory {
-        private final TaskTexts plain = new TaskTexts(false);
-        private final TaskTexts tagged = new TaskTexts(true);
+    public static final class Cache {
+        private final TaskJsonCache plain = new TaskJsonCache(false);
+        private final TaskJsonCache tagged = new TaskJsonCache(true);
     }
 
-    public DescribeTasks(EcsRequest log, Memory memory, DescribeTasksRequest request) {
+    public DescribeTasks(EcsRequest log, Cache memory, DescribeTasksRequest request) {
         if (request.tasks().isEmpty()) {
             throw ApiErrors.invalid("Tasks cannot be empty.");
         }
-        if (request.tasks().size() > MOST) {
+        if (request.tasks().size() > MAX_TASKS) {
             throw ApiErrors.invalid("Tasks cannot have more than 100 elements.");
         }
         ApiErrors.checkModel(request, ApiErrors::invalid);
         this.state = log.fresh();
         this.tagged = request.include().contains(TaskField.TAGS);
-        TaskTexts texts = tagged ? memory.tagged : memory.plain;
+        TaskJsonCache texts = tagged ? memory.tagged : memory.plain;
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         String cluster = refs.cluster(state, request.cluster()).name();

@@ -45,20 +45,20 @@ import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
  * meanwhile are rejected at apply, and planned again.
  */
 final class RunTask {
-    private static final int MOST_ROUNDS = 4;
+    private static final int MAX_ROUNDS = 4;
 
     /** Only the container instances that came closest to fitting are reported. */
-    private static final int MOST_FAILURES = 100;
+    private static final int MAX_FAILURES = 100;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
     private final RunTaskRequest request;
-    private final ClusterState asked;
+    private final ClusterState initialState;
     private final String cluster;
     private final TaskDefinitionRow definition;
     private final CapacityChoice capacity;
     private final Launch launch;
-    private final Starting starting;
+    private final TaskStarter starter;
     private final Job.@Nullable Ask job;
     private Map<WorkerId, Refusal> refusals = Map.of();
     private List<Failure> empty = List.of();
@@ -66,9 +66,9 @@ final class RunTask {
     /** Checks the request against a state. */
     RunTask(ApiContext context, EcsRequest log, ClusterState state, RunTaskRequest request) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
         this.request = request;
-        this.asked = state;
+        this.initialState = state;
         RunTaskRules.checkBefore(request);
         var refs = new Refs(EcsArns.of(state));
         Cluster found = refs.cluster(state, request.cluster());
@@ -80,7 +80,7 @@ final class RunTask {
                 .by(log.launchedBy());
         this.job = JobRules.ask(request, definition, launch, JobRules.scalesOut(state, capacity));
         Token given = Tokens.of("RunTask", cluster, request.clientToken(), 64);
-        this.starting = new Starting(
+        this.starter = new TaskStarter(
                 context,
                 log,
                 cluster,
@@ -91,17 +91,17 @@ final class RunTask {
     }
 
     RunTaskResponse run() {
-        if (starting.isRepetition(asked)) {
+        if (starter.isRepetition(initialState)) {
             return response(false);
         }
         int count = Objects.requireNonNullElse(request.count(), 1);
-        var preemption = new RunTaskPreemption(context, quorum, cluster, launch);
-        ClusterState state = asked;
+        var preemption = new RunTaskPreemption(context, log, cluster, launch);
+        ClusterState state = initialState;
         int rounds = 0;
-        while (rounds < MOST_ROUNDS && starting.count() < count) {
-            int missing = count - starting.count();
+        while (rounds < MAX_ROUNDS && starter.count() < count) {
+            int missing = count - starter.count();
             SplitPlan plan = plan(state, missing);
-            preemption.make(state, plan);
+            preemption.preempt(state, plan);
             if (plan.places().isEmpty() && !mayWait()) {
                 if (!preemption.await()) {
                     break;
@@ -111,7 +111,7 @@ final class RunTask {
             } else {
                 break;
             }
-            state = quorum.state();
+            state = log.state();
         }
         return response(true);
     }
@@ -119,12 +119,12 @@ final class RunTask {
     /** Proposes a plan; returns whether another round may place the remaining tasks. */
     private boolean propose(SplitPlan plan, ClusterState state, int count) {
         if (job == null) {
-            return starting.propose(plan.places(), this::provision).own();
+            return starter.propose(plan.places(), this::provision).own();
         }
         Split split = split(state);
         List<Newcomer> newcomers =
                 JobRules.newcomers(job, plan, split == null ? null : split.next(count), this::newcomer);
-        return !newcomers.isEmpty() && starting.propose(job, newcomers);
+        return !newcomers.isEmpty() && starter.propose(job, newcomers);
     }
 
     private Newcomer newcomer(JobRules.Spot spot) {
@@ -147,8 +147,8 @@ final class RunTask {
                 Capacity.of(capacity.launchType(), null),
                 Preference.of(launch.tags(), state.clusters().get(cluster)));
         SplitPlan plan = SplitPlan.of(state, demand, split(state), context.random());
-        if (plan.places().isEmpty() && plan.refusals().isEmpty() && starting.count() == 0) {
-            noMachines();
+        if (plan.places().isEmpty() && plan.refusals().isEmpty() && starter.count() == 0) {
+            rejectWithoutInstances();
         }
         empty = RunTaskFailures.empty(EcsArns.of(state), plan.empty());
         Map<WorkerId, Refusal> found = new LinkedHashMap<>();
@@ -159,14 +159,14 @@ final class RunTask {
 
     /** Counts the tasks already started, so that all tasks of the request keep the ratio. */
     private @Nullable Split split(ClusterState state) {
-        return capacity.strategy().isEmpty() ? null : Split.of(capacity.strategy(), starting.tasks(state));
+        return capacity.strategy().isEmpty() ? null : Split.of(capacity.strategy(), starter.tasks(state));
     }
 
     /**
      * Rejects a request without container instances, unless it may wait or uses Fargate, whose instances are not the
      * cluster's.
      */
-    private void noMachines() {
+    private void rejectWithoutInstances() {
         if (!capacity.isFargate() && !mayWait()) {
             throw ApiErrors.invalid("No Container Instances were found in your "
                     + (capacity.strategy().isEmpty() ? "cluster." : "capacity provider."));
@@ -179,15 +179,15 @@ final class RunTask {
     }
 
     private RunTaskResponse response(boolean first) {
-        ClusterState state = quorum.state();
+        ClusterState state = log.state();
         return RunTaskResponse.builder()
-                .tasks(starting.described(state))
+                .tasks(starter.described(state))
                 .failures(first ? failures(state) : List.of())
                 .build();
     }
 
     private List<Failure> failures(ClusterState state) {
-        if (starting.count() >= Objects.requireNonNullElse(request.count(), 1)) {
+        if (starter.count() >= Objects.requireNonNullElse(request.count(), 1)) {
             return List.of();
         }
         EcsArns names = EcsArns.of(state);
@@ -196,7 +196,7 @@ final class RunTask {
         }
         Stream<Failure> instances = refusals.values().stream()
                 .sorted(Comparator.comparing(Refusal::reason).reversed())
-                .limit(MOST_FAILURES)
+                .limit(MAX_FAILURES)
                 .map(each -> RunTaskFailures.of(names, cluster, each));
         return Stream.concat(instances, empty.stream()).toList();
     }

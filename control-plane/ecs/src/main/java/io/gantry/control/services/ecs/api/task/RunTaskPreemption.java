@@ -16,39 +16,39 @@ import java.util.List;
  * call gets them.
  */
 final class RunTaskPreemption {
-    private static final int MOST_LOOKS = 25;
-    private static final long BETWEEN_MILLIS = 100;
+    private static final int MAX_POLLS = 25;
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
     private final String cluster;
     private final Launch launch;
-    private int looks;
-    private boolean made;
+    private int polls;
+    private boolean preempted;
 
     RunTaskPreemption(ApiContext context, EcsRequest log, String cluster, Launch launch) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
         this.cluster = cluster;
         this.launch = launch;
     }
 
     /** Stops lower-priority tasks, if there are any, for the tasks that the plan could not place. */
-    void make(ClusterState state, SplitPlan plan) {
+    void preempt(ClusterState state, SplitPlan plan) {
         List<Demand> shortages = plan.shortages();
         Preemption preemption = Preemption.plan(state, shortages, plan.places(), 0, context.random());
-        made = preemption.helped() > 0;
+        preempted = preemption.coveredTasks() > 0;
         if (!preemption.evictions().isEmpty()) {
             int count = shortages.stream().mapToInt(Demand::count).sum();
-            quorum.acceptPart(new TaskCommand.MakeRoom(cluster, launch, count, preemption.evictions()));
+            log.acceptPart(new TaskCommand.MakeRoom(cluster, launch, count, preemption.evictions()));
         }
     }
 
     /** Pauses briefly, and returns whether to plan again. */
     boolean await() {
-        if (!made || looks++ >= MOST_LOOKS) {
+        if (!preempted || polls++ >= MAX_POLLS) {
             return false;
         }
-        return quorum.pause(BETWEEN_MILLIS);
+        return log.pause(POLL_INTERVAL_MILLIS);
     }
 }

@@ -13,8 +13,8 @@ import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.EffectiveTaskDefinition;
 import io.gantry.control.services.ecs.core.state.GantryTag;
-import io.gantry.control.services.ecs.core.state.Overridden;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -27,9 +27,9 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /** Validates RunTask, and builds the launch settings that all tasks of a request share. */
 final class RunTaskRules {
-    private static final int MOST_TASKS = 10;
-    private static final int LONGEST_GROUP = 255;
-    private static final int LONGEST_REFERENCE = 1_024;
+    private static final int MAX_TASKS = 10;
+    private static final int MAX_GROUP_LENGTH = 255;
+    private static final int MAX_REFERENCE_ID_LENGTH = 1_024;
     private static final Pattern STARTED_BY = Pattern.compile("[A-Za-z0-9/_-]{0,128}");
 
     private RunTaskRules() {}
@@ -40,7 +40,7 @@ final class RunTaskRules {
             throw ApiErrors.invalid("TaskDefinition can not be blank.");
         }
         Integer count = request.count();
-        if (count != null && (count < 1 || count > MOST_TASKS)) {
+        if (count != null && (count < 1 || count > MAX_TASKS)) {
             throw ApiErrors.invalid("count must be between 1 and 10");
         }
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
@@ -59,7 +59,7 @@ final class RunTaskRules {
             throw ApiErrors.invalid(
                     "'startedBy' can have up to 128 letters, numbers, hyphens, forward slashes and" + " underscores.");
         }
-        if (request.referenceId() != null && request.referenceId().length() > LONGEST_REFERENCE) {
+        if (request.referenceId() != null && request.referenceId().length() > MAX_REFERENCE_ID_LENGTH) {
             throw ApiErrors.invalid("'referenceId' can have up to 1024 characters.");
         }
         checkGroup(request.group());
@@ -69,7 +69,7 @@ final class RunTaskRules {
         if (group == null) {
             return;
         }
-        if (group.isBlank() || group.length() > LONGEST_GROUP) {
+        if (group.isBlank() || group.length() > MAX_GROUP_LENGTH) {
             throw ApiErrors.invalid("'group' must have between 1 and 255 characters.");
         }
         if (group.startsWith("service:")) {
@@ -95,7 +95,8 @@ final class RunTaskRules {
             CapacityChoice choice) {
         TaskOverride overrides = Overrides.check(request.overrides(), definition.definition());
         if (choice.isFargate()) {
-            FargateRules.checkSize(Overridden.definition(definition.definition(), overrides), ApiErrors::invalid);
+            FargateRules.checkSize(
+                    EffectiveTaskDefinition.definition(definition.definition(), overrides), ApiErrors::invalid);
         }
         Placement.checkTogether(definition.definition(), request.placementConstraints());
         List<PlacementConstraint> constraints =

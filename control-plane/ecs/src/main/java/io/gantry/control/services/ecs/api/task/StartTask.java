@@ -37,26 +37,26 @@ import software.amazon.awssdk.services.ecs.model.StartTaskResponse;
  * requirements and constraints; placement strategies do not apply.
  */
 final class StartTask {
-    private static final int MOST_ROUNDS = 4;
-    private static final int MOST_INSTANCES = 10;
-    private static final int LONGEST_STARTED_BY = 36;
+    private static final int MAX_ROUNDS = 4;
+    private static final int MAX_INSTANCES = 10;
+    private static final int MAX_STARTED_BY_LENGTH = 36;
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
     private final StartTaskRequest request;
-    private final ClusterState asked;
+    private final ClusterState initialState;
     private final String cluster;
     private final TaskDefinitionRow definition;
     private final Launch launch;
-    private final Starting starting;
+    private final TaskStarter starter;
     private final List<Failure> failures = new ArrayList<>();
 
     /** Checks the request against a state. */
     StartTask(ApiContext context, EcsRequest log, ClusterState state, StartTaskRequest request) {
-        this.quorum = log;
+        this.log = log;
         this.request = request;
-        this.asked = state;
+        this.initialState = state;
         checkBefore(request);
-        RunTaskRequest same = alike(request);
+        RunTaskRequest same = asRunTask(request);
         RunTaskRules.checkBefore(same);
         var refs = new Refs(EcsArns.of(state));
         Cluster found = refs.cluster(state, request.cluster());
@@ -65,26 +65,26 @@ final class StartTask {
         CapacityChoice capacity = CapacityChoice.of(List.of());
         this.launch =
                 RunTaskRules.launch(state, same, cluster, definition, capacity).by(log.launchedBy());
-        JobRules.refused(launch.tags(), "StartTask");
+        JobRules.rejectJobTags(launch.tags(), "StartTask");
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
-        this.starting =
-                new Starting(context, log, cluster, definition, launch, log.call(), JsonForm.fingerprint(request));
+        this.starter =
+                new TaskStarter(context, log, cluster, definition, launch, log.call(), JsonForm.fingerprint(request));
     }
 
     private static void checkBefore(StartTaskRequest request) {
         if (request.containerInstances().isEmpty()) {
             throw ApiErrors.invalid("Container Instances cannot be empty.");
         }
-        if (request.containerInstances().size() > MOST_INSTANCES) {
+        if (request.containerInstances().size() > MAX_INSTANCES) {
             throw ApiErrors.invalid("Container Instances cannot have more than 10 elements.");
         }
-        if (request.startedBy() != null && request.startedBy().length() > LONGEST_STARTED_BY) {
+        if (request.startedBy() != null && request.startedBy().length() > MAX_STARTED_BY_LENGTH) {
             throw ApiErrors.invalid("'startedBy' can have up to 36 characters.");
         }
     }
 
     /** The equivalent RunTask request; shared members mean the same in both. */
-    private static RunTaskRequest alike(StartTaskRequest request) {
+    private static RunTaskRequest asRunTask(StartTaskRequest request) {
         return RunTaskRequest.builder()
                 .cluster(request.cluster())
                 .taskDefinition(request.taskDefinition())
@@ -102,22 +102,22 @@ final class StartTask {
     }
 
     StartTaskResponse run() {
-        if (!starting.isRepetition(asked)) {
+        if (!starter.isRepetition(initialState)) {
             start(chosen());
         }
         return StartTaskResponse.builder()
-                .tasks(starting.described(quorum.state()))
+                .tasks(starter.described(log.state()))
                 .failures(failures)
                 .build();
     }
 
     /** The requested container instances that exist; the others become failures. */
     private List<WorkerId> chosen() {
-        EcsArns names = EcsArns.of(asked);
+        EcsArns names = EcsArns.of(initialState);
         var refs = new Refs(names);
         var chosen = new ArrayList<WorkerId>();
         for (String given : request.containerInstances()) {
-            Worker worker = ContainerInstances.find(asked, refs.instance(cluster, given), cluster);
+            Worker worker = ContainerInstances.find(initialState, refs.instance(cluster, given), cluster);
             if (worker == null) {
                 String id = refs.instanceId(cluster, given);
                 failures.add(Views.missing(names.instance(cluster, id)));
@@ -130,13 +130,13 @@ final class StartTask {
 
     private void start(List<WorkerId> chosen) {
         List<WorkerId> left = chosen;
-        for (int round = 0; round < MOST_ROUNDS && !left.isEmpty(); round++) {
-            Plan plan = Planner.at(round == 0 ? asked : quorum.state(), demand(left.size()), left);
+        for (int round = 0; round < MAX_ROUNDS && !left.isEmpty(); round++) {
+            Plan plan = Planner.at(round == 0 ? initialState : log.state(), demand(left.size()), left);
             plan.refusals().forEach(this::fail);
             if (plan.places().isEmpty()) {
                 return;
             }
-            Starting.Outcome outcome = starting.propose(plan.places());
+            TaskStarter.Outcome outcome = starter.propose(plan.places());
             left = outcome.own() ? outcome.refused() : List.of();
         }
         left.forEach(worker -> fail(new Refusal(worker, Refusal.Reason.INACTIVE)));
@@ -151,12 +151,12 @@ final class StartTask {
                 Constraints.all(definition.definition(), List.of()),
                 List.of(),
                 Capacity.of(launch.launchType(), null),
-                Preference.of(launch.tags(), asked.clusters().get(cluster)));
+                Preference.of(launch.tags(), initialState.clusters().get(cluster)));
     }
 
     private void fail(Refusal refusal) {
         failures.add(Failure.builder()
-                .arn(EcsArns.of(asked).instance(cluster, refusal.worker()))
+                .arn(EcsArns.of(initialState).instance(cluster, refusal.worker()))
                 .reason(refusal.reason().code())
                 .build());
     }

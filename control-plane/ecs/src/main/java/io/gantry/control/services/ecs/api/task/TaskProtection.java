@@ -31,22 +31,22 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionResponse;
  *     scale-in protection</a>
  */
 public final class TaskProtection {
-    private static final int MOST_READ = 100;
-    private static final int MOST_CHANGED = 10;
-    private static final int SHORTEST_MINUTES = 1;
-    private static final int LONGEST_MINUTES = 2_880;
+    private static final int MAX_READ = 100;
+    private static final int MAX_CHANGED = 10;
+    private static final int MIN_MINUTES = 1;
+    private static final int MAX_MINUTES = 2_880;
     private static final int DEFAULT_MINUTES = 120;
     private static final long MILLIS_PER_MINUTE = 60_000;
 
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public TaskProtection(EcsRequest log) {
-        this.quorum = log;
+        this.log = log;
     }
 
     public GetTaskProtectionResponse read(GetTaskProtectionRequest request) {
-        checkCount(request.tasks(), MOST_READ);
-        ClusterState state = quorum.fresh();
+        checkCount(request.tasks(), MAX_READ);
+        ClusterState state = log.fresh();
         var answer = new Answer(state, request.cluster());
         for (String given : request.tasks()) {
             Task task = answer.find(given);
@@ -61,12 +61,12 @@ public final class TaskProtection {
     }
 
     public UpdateTaskProtectionResponse update(UpdateTaskProtectionRequest request) {
-        checkCount(request.tasks(), MOST_CHANGED);
+        checkCount(request.tasks(), MAX_CHANGED);
         int minutes = Objects.requireNonNullElse(request.expiresInMinutes(), DEFAULT_MINUTES);
-        if (minutes < SHORTEST_MINUTES || minutes > LONGEST_MINUTES) {
+        if (minutes < MIN_MINUTES || minutes > MAX_MINUTES) {
             throw ApiErrors.invalid("Invalid value for 'expiresInMinutes'. The value must be between 1 and 2880.");
         }
-        var known = new Answer(quorum.fresh(), request.cluster());
+        var known = new Answer(log.fresh(), request.cluster());
         List<TaskId> tasks = request.tasks().stream()
                 .map(known::find)
                 .filter(Objects::nonNull)
@@ -77,7 +77,7 @@ public final class TaskProtection {
         Set<TaskId> blocked = Set.of();
         if (!tasks.isEmpty()) {
             long millis = request.protectionEnabled() ? minutes * MILLIS_PER_MINUTE : 0;
-            Reply reply = quorum.accept(new TaskCommand.ProtectTasks(tasks, millis));
+            Reply reply = log.accept(new TaskCommand.ProtectTasks(tasks, millis));
             if (!(reply instanceof EcsReply.Protected(var _, List<TaskId> refused))) {
                 throw new IllegalStateException("unexpected reply " + reply);
             }
@@ -88,7 +88,7 @@ public final class TaskProtection {
 
     /** Describes the tasks after the update; some may have stopped meanwhile. */
     private UpdateTaskProtectionResponse answer(UpdateTaskProtectionRequest request, Set<TaskId> blocked) {
-        var answer = new Answer(quorum.state(), request.cluster());
+        var answer = new Answer(log.state(), request.cluster());
         for (String given : request.tasks()) {
             Task task = answer.find(given);
             if (task == null) {

@@ -19,39 +19,39 @@ import software.amazon.awssdk.services.ecs.model.StopTaskResponse;
 
 /** The operations on tasks. */
 public final class Tasks {
-    private static final int LONGEST_REASON = 1_024;
+    private static final int MAX_REASON_LENGTH = 1_024;
 
     private final ApiContext context;
-    private final EcsRequest quorum;
+    private final EcsRequest log;
 
     public Tasks(ApiContext context, EcsRequest log) {
         this.context = context;
-        this.quorum = log;
+        this.log = log;
     }
 
     public RunTaskResponse run(RunTaskRequest request) {
-        return new RunTask(context, quorum, quorum.fresh(), request).run();
+        return new RunTask(context, log, log.fresh(), request).run();
     }
 
     public StartTaskResponse start(StartTaskRequest request) {
-        return new StartTask(context, quorum, quorum.fresh(), request).run();
+        return new StartTask(context, log, log.fresh(), request).run();
     }
 
     public StopTaskResponse stop(StopTaskRequest request) {
-        ClusterState state = quorum.fresh();
+        ClusterState state = log.fresh();
         var refs = new Refs(EcsArns.of(state));
         String cluster = refs.cluster(state, request.cluster()).name();
         String reason = request.reason();
-        if (reason != null && reason.length() > LONGEST_REASON) {
+        if (reason != null && reason.length() > MAX_REASON_LENGTH) {
             throw ApiErrors.invalid("'reason' can have up to 1024 characters.");
         }
         Task task = find(state, refs.task(cluster, request.task()), cluster);
         if (task == null) {
             throw ApiErrors.invalid("The referenced task was not found.");
         }
-        quorum.accept(new TaskCommand.StopTask(
+        log.accept(new TaskCommand.StopTask(
                 task.id(), "UserInitiated", reason == null || reason.isEmpty() ? "Task stopped by user" : reason));
-        ClusterState after = quorum.state();
+        ClusterState after = log.state();
         Task stopped = after.described(task.id());
         return StopTaskResponse.builder()
                 .task(new TaskView(after).of(stopped == null ? task : stopped, false))

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  */
 public final class DryRun {
     private static final long ROUND_MILLIS = 10_000;
-    private static final int MOST_ROUNDS = 500;
+    private static final int MAX_ROUNDS = 500;
 
     /** A task without health checks counts as healthy only after a while. */
     private static final int QUIET_ROUNDS = 6;
@@ -44,7 +44,7 @@ public final class DryRun {
     private final IdSource ids;
     private final RandomGenerator random;
     private final Set<ServiceKey> services = new TreeSet<>();
-    private final Set<UUID> said = new HashSet<>();
+    private final Set<UUID> seenEventIds = new HashSet<>();
     private final List<Step> steps = new ArrayList<>();
     private final long began;
     private ClusterState state;
@@ -87,13 +87,13 @@ public final class DryRun {
         }
     }
 
-    /** Simulates a command until nothing changes any more, or for {@link #MOST_ROUNDS} rounds. */
+    /** Simulates a command until nothing changes any more, or for {@link #MAX_ROUNDS} rounds. */
     public static Result of(ClusterState state, Command command, IdSource ids, RandomGenerator random) {
-        return new DryRun(state, ids, random).play(command);
+        return new DryRun(state, ids, random).run(command);
     }
 
-    private Result play(Command command) {
-        state.services().forEach((key, service) -> service.events().forEach(each -> said.add(each.id())));
+    private Result run(Command command) {
+        state.services().forEach((key, service) -> service.events().forEach(each -> seenEventIds.add(each.id())));
         ClusterState before = state;
         Outcome outcome = apply(command);
         services.addAll(DirtyKeys.of(outcome.changes()).services());
@@ -101,9 +101,9 @@ public final class DryRun {
             return new Result(outcome.reply(), List.of(), true, before);
         }
         int quiet = 0;
-        for (int round = 0; round < MOST_ROUNDS && quiet < QUIET_ROUNDS; round++) {
+        for (int round = 0; round < MAX_ROUNDS && quiet < QUIET_ROUNDS; round++) {
             boolean planned = plan(before);
-            boolean reported = obey();
+            boolean reported = simulateAgents();
             before = state;
             quiet = planned || reported || isDraining() ? 0 : quiet + 1;
             nowMillis += ROUND_MILLIS;
@@ -152,19 +152,22 @@ public final class DryRun {
         for (ServiceKey key : services) {
             Service service = state.services().get(key);
             List<Event> all = service == null ? List.of() : service.events().reversed();
-            all.stream().filter(each -> said.add(each.id())).map(Event::message).forEach(events::add);
+            all.stream()
+                    .filter(each -> seenEventIds.add(each.id()))
+                    .map(Event::message)
+                    .forEach(events::add);
         }
         return events;
     }
 
     /** Reports the status changes that agents would report; returns whether there were any. */
-    private boolean obey() {
+    private boolean simulateAgents() {
         var seen = new ArrayList<Observation>();
         for (ServiceKey key : services) {
             state.aliveOf(key)
                     .filter(task -> isConnected(task))
                     .filter(task -> task.mustStop() || task.last() == Status.PENDING)
-                    .map(DryRun::obeyed)
+                    .map(DryRun::observationOf)
                     .forEach(seen::add);
         }
         if (!seen.isEmpty()) {
@@ -198,7 +201,7 @@ public final class DryRun {
         return worker != null && worker.connected();
     }
 
-    private static Observation obeyed(Task task) {
+    private static Observation observationOf(Task task) {
         Status status = task.wanted() ? Status.RUNNING : Status.STOPPED;
         List<ContainerSeen> containers = task.containers().stream()
                 .map(each -> new ContainerSeen(

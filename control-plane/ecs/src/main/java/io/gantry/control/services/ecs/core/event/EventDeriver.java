@@ -1,10 +1,10 @@
 package io.gantry.control.services.ecs.core.event;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
-import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
-import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
-import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.DeploymentChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.ServiceAction;
+import io.gantry.control.services.ecs.core.event.EcsEvent.TaskChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.WorkerChanged;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * the size of the state.
  */
 public final class EventDeriver {
-    private static final String BREAKER = "ECS deployment circuit breaker: ";
-    private static final String OTHERS = "ECS deployment: ";
+    private static final String BREAKER_PREFIX = "ECS deployment circuit breaker: ";
+    private static final String DEFAULT_PREFIX = "ECS deployment: ";
 
     private final ClusterState before;
     private final ClusterState after;
-    private final List<Happening> found = new ArrayList<>();
+    private final List<EcsEvent> found = new ArrayList<>();
 
     private EventDeriver(ClusterState before, ClusterState after) {
         this.before = before;
@@ -45,7 +45,7 @@ public final class EventDeriver {
     }
 
     /** In an order that depends on the two states alone: tasks, container instances, services. */
-    public static List<Happening> between(ClusterState before, ClusterState after) {
+    public static List<EcsEvent> between(ClusterState before, ClusterState after) {
         var deriver = new EventDeriver(before, after);
         after.tasks().forEachChange(before.tasks(), deriver::task);
         after.jobs().rows().forEachChange(before.jobs().rows(), deriver::job);
@@ -56,10 +56,10 @@ public final class EventDeriver {
 
     /** Visits each account and region in which a command caused events, with their ids. */
     public static void everywhere(
-            ClusterState before, ClusterState after, BiConsumer<ClusterState, Map<EventId, Happening>> visitor) {
+            ClusterState before, ClusterState after, BiConsumer<ClusterState, Map<EventId, EcsEvent>> visitor) {
         var ordinal = new AtomicInteger();
         BiConsumer<ClusterState, ClusterState> visit = (from, to) -> {
-            var events = new LinkedHashMap<EventId, Happening>();
+            var events = new LinkedHashMap<EventId, EcsEvent>();
             between(from, to)
                     .forEach(each -> events.put(new EventId(after.sequence(), ordinal.getAndIncrement()), each));
             if (!events.isEmpty()) {
@@ -109,7 +109,7 @@ public final class EventDeriver {
             return;
         }
         Service earlier = before.services().get(service.key());
-        List<EventDetail> details = news(earlier, service).stream()
+        List<EventDetail> details = newEvents(earlier, service).stream()
                 .<EventDetail>flatMap(event -> Stream.ofNullable(event.detail()))
                 .toList();
         if (earlier != null) {
@@ -123,7 +123,7 @@ public final class EventDeriver {
             }
         }
         if (earlier != null && service.daemon() && earlier.desiredCount() != service.desiredCount()) {
-            found.add(new ServiceActed(
+            found.add(new ServiceAction(
                     service.key(),
                     Action.SERVICE_DESIRED_COUNT_UPDATED,
                     null,
@@ -133,7 +133,7 @@ public final class EventDeriver {
         }
         for (EventDetail each : details.reversed()) {
             if (each.action() != null) {
-                found.add(new ServiceActed(
+                found.add(new ServiceAction(
                         service.key(),
                         each.action(),
                         each.reason(),
@@ -150,12 +150,12 @@ public final class EventDeriver {
         boolean returns = details.stream().anyMatch(each -> now.id().equals(each.rollbackTo()));
         if (earlier != null && returns && now.rollout() != Rollout.IN_PROGRESS) {
             // All of its tasks were still there, so that it was complete at once.
-            String prefix = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
+            String prefix = isTripped(service, earlier.primary()) ? BREAKER_PREFIX : DEFAULT_PREFIX;
             String why = prefix + "rolling back to deploymentId " + now.id() + ".";
-            found.add(new DeploymentMoved(service.key(), now.again(now.desired(), why, after.nowMillis())));
+            found.add(new DeploymentChanged(service.key(), now.again(now.desired(), why, after.nowMillis())));
         }
         if (returns || was == null || !was.stage().equals(now.stage())) {
-            found.add(new DeploymentMoved(service.key(), now));
+            found.add(new DeploymentChanged(service.key(), now));
         }
     }
 
@@ -163,8 +163,8 @@ public final class EventDeriver {
     private void gone(Service service, Deployment last, List<EventDetail> details) {
         for (EventDetail each : details) {
             if (last.id().equals(each.failed())) {
-                String reason = (isTripped(service, last) ? BREAKER : OTHERS) + each.reason();
-                found.add(new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
+                String reason = (isTripped(service, last) ? BREAKER_PREFIX : DEFAULT_PREFIX) + each.reason();
+                found.add(new DeploymentChanged(service.key(), last.failed(reason, after.nowMillis())));
             }
         }
     }
@@ -176,7 +176,7 @@ public final class EventDeriver {
     }
 
     /** The service events that were added since {@code earlier}, newest first. */
-    private static List<Event> news(@Nullable Service earlier, Service service) {
+    private static List<Event> newEvents(@Nullable Service earlier, Service service) {
         if (earlier == null || earlier.events().isEmpty()) {
             return service.events();
         }

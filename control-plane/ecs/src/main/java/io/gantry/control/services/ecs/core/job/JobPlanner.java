@@ -36,23 +36,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobPlanner {
     /** How often all container instances are compared in one step. */
-    static final int MOST_PLANS = 32;
+    static final int MAX_PLANS_PER_STEP = 32;
 
     /** How many tasks are placed in one step. */
-    static final int MOST_PLACED = 64;
+    static final int MAX_PLACEMENTS_PER_STEP = 64;
 
     private final String cluster;
     private final Set<TaskId> changed;
-    private final List<WorkerId> roomy;
+    private final List<WorkerId> changedWorkers;
     private final RandomGenerator random;
-    private final Map<Demand, Boolean> promising = new HashMap<>();
+    private final Map<Demand, Boolean> fitsByDemand = new HashMap<>();
     private final Set<Demand> full = new HashSet<>();
     private final Set<String> active = new HashSet<>();
     private final Set<String> closed = new HashSet<>();
     private final Map<String, Integer> placed = new HashMap<>();
     private final List<Placing> placings = new ArrayList<>();
     private final Set<TaskId> left = new HashSet<>();
-    private final List<Job> row = new ArrayList<>();
+    private final List<Job> batch = new ArrayList<>();
     private ClusterState state;
     private int plans;
 
@@ -65,7 +65,7 @@ public final class JobPlanner {
         this.state = state;
         this.cluster = cluster;
         this.changed = changed;
-        this.roomy = changedWorkers;
+        this.changedWorkers = changedWorkers;
         this.random = random;
     }
 
@@ -98,7 +98,7 @@ public final class JobPlanner {
         jobs.waitingIn(cluster)
                 .filter(job -> job.isDue(state.nowMillis()))
                 .sorted(byPriority())
-                .filter(this::isWorthALook)
+                .filter(this::mayBePlaced)
                 .forEach(this::consider);
         plan();
         return new Step(placings.isEmpty() ? null : new PlaceJobs(cluster, List.copyOf(placings)), left);
@@ -111,7 +111,7 @@ public final class JobPlanner {
     }
 
     /** Whether it may be its turn, and there may be room. */
-    private boolean isWorthALook(Job job) {
+    private boolean mayBePlaced(Job job) {
         JobTags.Queue queue = job.queue();
         if (queue != null && closed.contains(queue.name())) {
             return false;
@@ -121,7 +121,7 @@ public final class JobPlanner {
                 && !full.contains(demand)
                 && (changed.contains(job.id())
                         || (queue != null && active.contains(queue.name()))
-                        || promising.computeIfAbsent(demand, this::isPromising));
+                        || fitsByDemand.computeIfAbsent(demand, this::fitsChangedWorker));
         if (queue != null) {
             (worth ? active : closed).add(queue.name());
         }
@@ -135,24 +135,24 @@ public final class JobPlanner {
     }
 
     /** Whether one of the container instances that have changed would do. */
-    private boolean isPromising(Demand demand) {
-        return Planner.hasRoom(state, demand, roomy);
+    private boolean fitsChangedWorker(Demand demand) {
+        return Planner.hasRoom(state, demand, changedWorkers);
     }
 
     /** Tasks alike in a row are planned together. */
     private void consider(Job job) {
-        if (!row.isEmpty() && !JobDemand.of(state, row.getFirst(), 1).equals(JobDemand.of(state, job, 1))) {
+        if (!batch.isEmpty() && !JobDemand.of(state, batch.getFirst(), 1).equals(JobDemand.of(state, job, 1))) {
             plan();
-            if (!isWorthALook(job)) {
+            if (!mayBePlaced(job)) {
                 return;
             }
         }
-        if (plans >= MOST_PLANS || placings.size() + row.size() >= MOST_PLACED) {
+        if (plans >= MAX_PLANS_PER_STEP || placings.size() + batch.size() >= MAX_PLACEMENTS_PER_STEP) {
             left.add(job.id());
             close(job);
             return;
         }
-        row.add(job);
+        batch.add(job);
         JobTags.Queue queue = job.queue();
         if (queue != null) {
             placed.merge(queue.name(), 1, Integer::sum);
@@ -160,18 +160,18 @@ public final class JobPlanner {
     }
 
     private void plan() {
-        if (row.isEmpty()) {
+        if (batch.isEmpty()) {
             return;
         }
-        List<Job> jobs = List.copyOf(row);
-        row.clear();
+        List<Job> jobs = List.copyOf(batch);
+        batch.clear();
         plans++;
         Plan plan = Planner.plan(state, JobDemand.of(state, jobs.getFirst(), jobs.size()), random);
         var proposed = new ArrayList<Placing>();
         for (int i = 0; i < plan.places().size(); i++) {
             proposed.add(new Placing(jobs.get(i).id(), plan.places().get(i)));
         }
-        List<TaskId> taken = judge(proposed);
+        List<TaskId> taken = applyToCopy(proposed);
         proposed.stream().filter(each -> taken.contains(each.task())).forEach(placings::add);
         if (taken.size() < jobs.size()) {
             full.add(JobDemand.of(state, jobs.getFirst(), 1));
@@ -191,7 +191,7 @@ public final class JobPlanner {
      * Applies placements to the planner's copy of the state, so that later plans account for them; returns the accepted
      * tasks.
      */
-    private List<TaskId> judge(List<Placing> proposed) {
+    private List<TaskId> applyToCopy(List<Placing> proposed) {
         if (proposed.isEmpty()) {
             return List.of();
         }

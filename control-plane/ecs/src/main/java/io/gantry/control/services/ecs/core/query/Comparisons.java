@@ -77,7 +77,7 @@ final class Comparisons {
                 yield value -> result.test(Integer.compare(Integer.parseInt(value), count));
             }
             case REGISTERED_AT -> {
-                var date = Moment.of(argument);
+                var date = DateLiteral.of(argument);
                 yield value -> result.test(-date.compareTo(Long.parseLong(value)));
             }
         };

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Parses a query by recursive descent: {@code or} binds weakest, then {@code and}, then {@code not}. */
 final class Parser {
-    private static final int DEEPEST = 100;
+    private static final int MAX_DEPTH = 100;
 
     private final Scanner scanner;
     private int depth;
@@ -17,7 +17,7 @@ final class Parser {
     Expression whole() {
         Expression whole = or();
         if (!scanner.atEnd()) {
-            throw scanner.fault("Expected 'and', 'or' or the end, not " + scanner.next());
+            throw scanner.error("Expected 'and', 'or' or the end, not " + scanner.next());
         }
         return whole;
     }
@@ -58,16 +58,16 @@ final class Parser {
         depth--;
         if (!scanner.take(")")) {
             throw scanner.atEnd()
-                    ? scanner.fault("The parenthesis is never closed that begins", from)
-                    : scanner.fault("Expected 'and', 'or' or ')', not " + scanner.next());
+                    ? scanner.error("The parenthesis is never closed that begins", from)
+                    : scanner.error("Expected 'and', 'or' or ')', not " + scanner.next());
         }
         return inside;
     }
 
     private void enter() {
         depth++;
-        if (depth > DEEPEST) {
-            throw scanner.fault("There is too much within each other");
+        if (depth > MAX_DEPTH) {
+            throw scanner.error("There is too much within each other");
         }
     }
 
@@ -76,7 +76,7 @@ final class Parser {
         int from = scanner.position();
         Operator operator = Operator.of(scanner.operator());
         if (operator == null) {
-            throw scanner.fault(
+            throw scanner.error(
                     "Expected an operator after '%s', one of %s,"
                             .formatted(subject.text(), subject.kind().allowed()),
                     from);
@@ -84,7 +84,7 @@ final class Parser {
         if (!subject.kind().allows(operator)) {
             String message = "'%s' cannot be compared with '%s', only with %s,"
                     .formatted(subject.text(), operator.symbol(), subject.kind().allowed());
-            throw scanner.fault(message, from);
+            throw scanner.error(message, from);
         }
         int argument = scanner.position();
         List<String> arguments = arguments(operator);
@@ -92,7 +92,7 @@ final class Parser {
             return new Expression.Comparison(
                     subject, operator, arguments, Comparisons.test(subject, operator, arguments));
         } catch (IllegalArgumentException unfit) {
-            throw scanner.fault(String.valueOf(unfit.getMessage()), argument);
+            throw scanner.error(String.valueOf(unfit.getMessage()), argument);
         }
     }
 
@@ -102,7 +102,7 @@ final class Parser {
         Subject subject = Subject.of(text);
         if (subject == null) {
             String found = text.isEmpty() ? scanner.next() : "'" + text + "'";
-            throw scanner.fault("Expected a subject, one of " + Subject.all() + ", not " + found, from);
+            throw scanner.error("Expected a subject, one of " + Subject.all() + ", not " + found, from);
         }
         return subject;
     }
@@ -118,7 +118,7 @@ final class Parser {
     private List<String> list() {
         int from = scanner.position();
         if (!scanner.take("[")) {
-            throw scanner.fault("Expected a list such as [a, b], not " + scanner.next());
+            throw scanner.error("Expected a list such as [a, b], not " + scanner.next());
         }
         var values = new ArrayList<String>();
         do {
@@ -126,8 +126,8 @@ final class Parser {
         } while (scanner.take(","));
         if (!scanner.take("]")) {
             throw scanner.atEnd()
-                    ? scanner.fault("The list is never closed that begins", from)
-                    : scanner.fault("Expected ',' or ']', not " + scanner.next());
+                    ? scanner.error("The list is never closed that begins", from)
+                    : scanner.error("Expected ',' or ']', not " + scanner.next());
         }
         return values;
     }

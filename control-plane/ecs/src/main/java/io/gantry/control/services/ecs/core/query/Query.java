@@ -11,7 +11,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
  */
 public final class Query {
     /** ECS's limit on the length of an expression, in characters. */
-    public static final int LONGEST = 2_000;
+    public static final int MAX_LENGTH = 2_000;
 
     private final Expression expression;
 
@@ -25,8 +25,8 @@ public final class Query {
      * @throws QueryException if it is none of this language
      */
     public static Query parse(String text) {
-        if (text.length() > LONGEST) {
-            throw new QueryException("There can be at most 2000 characters; the first of too many is", LONGEST + 1);
+        if (text.length() > MAX_LENGTH) {
+            throw new QueryException("There can be at most 2000 characters; the first of too many is", MAX_LENGTH + 1);
         }
         return new Query(new Parser(text).whole());
     }

@@ -26,9 +26,9 @@ final class RegexTranslator {
     }
 
     /** An element of a character class; {@code codePoint} is negative unless it is one character. */
-    private record Member(String syntax, int codePoint) {
-        static Member of(int codePoint) {
-            return new Member("\\x{" + Integer.toHexString(codePoint) + "}", codePoint);
+    private record ClassElement(String syntax, int codePoint) {
+        static ClassElement of(int codePoint) {
+            return new ClassElement("\\x{" + Integer.toHexString(codePoint) + "}", codePoint);
         }
     }
 
@@ -51,7 +51,8 @@ final class RegexTranslator {
         while (at < text.length() && !peek(")")) {
             // RE2/J 1.8 factors "Ax|[Aa]y" as if both began alike. A distinct empty prefix on
             // each alternative prevents factoring.
-            Fragment part = take("|") ? new Fragment("|" + Member.of(at).syntax() + "{0}", 2) : repeated(atom(depth));
+            Fragment part =
+                    take("|") ? new Fragment("|" + ClassElement.of(at).syntax() + "{0}", 2) : repeated(atom(depth));
             syntax.append(part.syntax());
             size += part.size();
         }
@@ -65,7 +66,7 @@ final class RegexTranslator {
             case '[' -> new Fragment(characterClass(), 1);
             case '(' -> group(depth);
             case '*', '+', '?', '{' -> throw invalid("has nothing to repeat");
-            default -> new Fragment("[" + member(c).syntax() + "]", 1);
+            default -> new Fragment("[" + element(c).syntax() + "]", 1);
         };
     }
 
@@ -123,10 +124,10 @@ final class RegexTranslator {
         do {
             require(at < text.length(), "has a '[' that is never closed");
             require(!peek("[") && !peek("&&"), "has a set within a set, which is not supported");
-            Member first = member(next());
+            ClassElement first = element(next());
             syntax.append(first.syntax());
             if (at + 1 < text.length() && !peek("-]") && take("-")) {
-                Member last = member(next());
+                ClassElement last = element(next());
                 require(first.codePoint() >= 0 && last.codePoint() >= 0, "has a range without beginning or end");
                 require(first.codePoint() <= last.codePoint(), "has a range that ends before it begins");
                 syntax.append('-').append(last.syntax());
@@ -135,23 +136,23 @@ final class RegexTranslator {
         return syntax.append(']').toString();
     }
 
-    private Member member(int first) {
+    private ClassElement element(int first) {
         if (first != '\\') {
-            return Member.of(first);
+            return ClassElement.of(first);
         }
         require(at < text.length(), "ends with a backslash");
         int c = next();
         String escape = "\\" + Character.toString(c);
         return switch (c) {
-            case 'd', 'D', 'w', 'W' -> new Member(escape, -1);
-            case 's' -> new Member("[:space:]", -1);
-            case 'S' -> new Member("[:^space:]", -1);
-            case 't' -> Member.of('\t');
-            case 'n' -> Member.of('\n');
-            case 'r' -> Member.of('\r');
+            case 'd', 'D', 'w', 'W' -> new ClassElement(escape, -1);
+            case 's' -> new ClassElement("[:space:]", -1);
+            case 'S' -> new ClassElement("[:^space:]", -1);
+            case 't' -> ClassElement.of('\t');
+            case 'n' -> ClassElement.of('\n');
+            case 'r' -> ClassElement.of('\r');
             default -> {
                 require(!Character.isLetterOrDigit(c), "has '" + escape + "', which is not supported");
-                yield Member.of(c);
+                yield ClassElement.of(c);
             }
         };
     }

@@ -23,12 +23,12 @@ final class Scanner {
         return value.indexOf('\'') < 0 ? "'" + value + "'" : '"' + value + '"';
     }
 
-    QueryException fault(String problem) {
+    QueryException error(String problem) {
         return new QueryException(problem, at + 1);
     }
 
     /** An error that began at {@code from}, before the current position. */
-    QueryException fault(String problem, int from) {
+    QueryException error(String problem, int from) {
         return new QueryException(problem, from + 1);
     }
 
@@ -117,7 +117,7 @@ final class Scanner {
             at++;
         }
         if (at == from) {
-            throw fault("Expected a value, not " + next());
+            throw error("Expected a value, not " + next());
         }
         return text.substring(from, at);
     }
@@ -135,7 +135,7 @@ final class Scanner {
         int from = at;
         int end = text.indexOf(text.charAt(at), at + 1);
         if (end < 0) {
-            throw fault("The quote is never closed that begins", from);
+            throw error("The quote is never closed that begins", from);
         }
         at = end + 1;
         return text.substring(from + 1, end);

@@ -34,13 +34,13 @@ final class DaemonPlan {
     private final Service service;
     private final TaskDefinitionRow definition;
     private final Set<WorkerId> wanted;
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
 
     private DaemonPlan(ClusterState state, ServiceTasks serviceTasks, Service service, TaskDefinitionRow definition) {
         this.state = state;
         this.service = service;
         this.definition = definition;
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.wanted = Daemons.wanted(state, service, definition);
     }
 
@@ -67,13 +67,13 @@ final class DaemonPlan {
 
     /** Starts the tasks that an earlier revision has lost, where the service still wants one. */
     private @Nullable CommitPlan replace(int count, IdSource ids) {
-        DaemonPlan primary = of(state, census, census.service());
+        DaemonPlan primary = of(state, serviceTasks, serviceTasks.service());
         List<WorkerId> places = places(new ArrayList<>(), count, id -> primary != null && primary.wanted.contains(id));
         return places.isEmpty()
                 ? null
                 : new CommitPlan(
                         service.key(),
-                        census.service().version(),
+                        serviceTasks.service().version(),
                         Launches.of(state, service, definition),
                         starts(places, ids),
                         List.of(),
@@ -90,20 +90,20 @@ final class DaemonPlan {
 
     private @Nullable CommitPlan next(IdSource ids) {
         var refusals = new ArrayList<Refusal>();
-        List<Start> starts = starts(places(refusals, census.startable(), _ -> true), ids);
+        List<Start> starts = starts(places(refusals, serviceTasks.startable(), _ -> true), ids);
         List<TaskId> stops = stops();
         Refusal closest = new Plan(List.of(), refusals.size(), refusals).closest();
         String eventMessage = refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
-                ? Obstacles.unreported(state, census)
-                : complaint(closest);
-        boolean isNew = eventMessage != null && !service.hasSaid(eventMessage, state.nowMillis());
+                ? RolloutBlockers.unreported(state, serviceTasks)
+                : placementMessage(closest);
+        boolean isNew = eventMessage != null && !service.hasRecentEvent(eventMessage, state.nowMillis());
         // Apply recomputes the desired count for each plan, even an empty one.
         boolean miscounted = wanted.size() != service.desiredCount();
         if (starts.isEmpty()
                 && stops.isEmpty()
                 && !isNew
                 && !miscounted
-                && census.lost().isEmpty()) {
+                && serviceTasks.lost().isEmpty()) {
             return null;
         }
         return new CommitPlan(
@@ -157,7 +157,7 @@ final class DaemonPlan {
     }
 
     private List<TaskId> stops() {
-        var stops = new DaemonStops(census, wanted::contains, Daemons.busy(state));
+        var stops = new DaemonStops(serviceTasks, wanted::contains, Daemons.busy(state));
         return stops.tasks()
                 .filter(task -> !lacksSuccessor(task))
                 .filter(stops::allows)
@@ -174,7 +174,7 @@ final class DaemonPlan {
                 && (worker.impaired() || worker.excluded(state.nowMillis()));
     }
 
-    private static @Nullable String complaint(@Nullable Refusal closest) {
+    private static @Nullable String placementMessage(@Nullable Refusal closest) {
         return closest == null
                 ? null
                 : "was unable to place a task because no container instance met all of its"

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * stops a container instance's task before it starts the next one there.
  */
 public final class DaemonStops {
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final Predicate<WorkerId> wanted;
     private final Predicate<WorkerId> busy;
     private final Map<WorkerId, Task> keepers = new HashMap<>();
@@ -26,7 +26,7 @@ public final class DaemonStops {
      * @param busy workers that drain and have tasks of others left: their daemons are the last to stop
      */
     public DaemonStops(ServiceTasks serviceTasks, Predicate<WorkerId> wanted, Predicate<WorkerId> busy) {
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.wanted = wanted;
         this.busy = busy;
         this.minimum = new HealthyMinimum(serviceTasks);
@@ -36,19 +36,19 @@ public final class DaemonStops {
     /** All tasks of the service that should run, those of earlier deployments included. */
     Stream<Task> tasks() {
         // Those that are not healthy come first, so that they are the ones to go.
-        return Stream.concat(census.leaving().stream(), census.current().stream())
-                .sorted(Comparator.comparing(task -> census.level() >= 2 && census.healthy(task)));
+        return Stream.concat(serviceTasks.leaving().stream(), serviceTasks.current().stream())
+                .sorted(Comparator.comparing(task -> serviceTasks.level() >= 2 && serviceTasks.healthy(task)));
     }
 
     /** The one of the primary deployment stays, and among those the one that was there first. */
     private Task better(Task first, Task second) {
-        long primary = census.service().primary().number();
+        long primary = serviceTasks.service().primary().number();
         return first.deployment() != primary && second.deployment() == primary ? second : first;
     }
 
     /** Whether the task may be stopped; if so, it counts as stopped from now on. */
     public boolean allows(Task task) {
-        if (census.isProtected(task)) {
+        if (serviceTasks.isProtected(task)) {
             return false;
         }
         if (!mayGo(task)) {
@@ -65,8 +65,8 @@ public final class DaemonStops {
         if (!task.equals(keepers.get(task.worker()))) {
             return true;
         }
-        var primary = census.service().primary();
+        var primary = serviceTasks.service().primary();
         boolean outdated = task.deployment() != primary.number() && !primary.stalled();
-        return (outdated || census.failing(task)) && minimum.canSpare(task);
+        return (outdated || serviceTasks.failing(task)) && minimum.canSpare(task);
     }
 }

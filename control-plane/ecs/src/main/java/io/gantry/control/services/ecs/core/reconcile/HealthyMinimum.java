@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * tasks that never passed their checks cannot displace tasks that did.
  */
 final class HealthyMinimum {
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final @Nullable SourceRevision source;
     private int healthy;
     private int presumed;
     private int spareOfSource;
 
     HealthyMinimum(ServiceTasks serviceTasks) {
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.source = SourceRevision.of(serviceTasks);
         this.healthy = serviceTasks.healthy();
         this.presumed = serviceTasks.presumedHealthy();
@@ -28,9 +28,9 @@ final class HealthyMinimum {
 
     /** Whether a task that has to be replaced may stop now. */
     boolean canSpare(Task task) {
-        boolean counts = census.healthy(task);
-        return (!counts || healthy > census.minimumHealthy())
-                && (!census.presumedHealthy(task) || presumed > census.minimumHealthy())
+        boolean counts = serviceTasks.healthy(task);
+        return (!counts || healthy > serviceTasks.minimumHealthy())
+                && (!serviceTasks.presumedHealthy(task) || presumed > serviceTasks.minimumHealthy())
                 && !wouldBeReplaced(task);
     }
 
@@ -40,8 +40,8 @@ final class HealthyMinimum {
     }
 
     void stopped(Task task) {
-        healthy -= census.healthy(task) ? 1 : 0;
-        presumed -= census.presumedHealthy(task) ? 1 : 0;
+        healthy -= serviceTasks.healthy(task) ? 1 : 0;
+        presumed -= serviceTasks.presumedHealthy(task) ? 1 : 0;
         spareOfSource -= source != null && source.covers(task) ? 1 : 0;
     }
 }

@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
  * step again from its own state.
  *
  * <p>Container instances that run an earlier revision are drained in batches of the deployment's drain percentage. Once
- * the service tasks have left an instance, or after {@link #PATIENCE_MILLIS}, the daemon's task is replaced. When the
- * new task is stable, the instance becomes active again, because nothing replaces old instances with new ones. An
+ * the service tasks have left an instance, or after {@link #DRAIN_TIMEOUT_MILLIS}, the daemon's task is replaced. When
+ * the new task is stable, the instance becomes active again, because nothing replaces old instances with new ones. An
  * instance whose daemon task has stopped by itself is likewise drained until the task runs again.
  */
 public final class ManagedPlan {
     /**
      * How long service tasks get to leave a draining container instance. Those that cannot leave keep running there.
      */
-    public static final long PATIENCE_MILLIS = 60_000;
+    public static final long DRAIN_TIMEOUT_MILLIS = 60_000;
 
     /** How long a task without health checks must run to count as stable. */
-    public static final long PROOF_MILLIS = 10_000;
+    public static final long MIN_UPTIME_MILLIS = 10_000;
 
     private ManagedPlan() {}
 
     /** The change to the ongoing deployment. */
-    public enum Turn {
+    public enum Transition {
         NONE,
         /** A step begins. */
         WORK,
@@ -68,7 +68,7 @@ public final class ManagedPlan {
             List<TaskId> unhealthy,
             List<WorkerId> drains,
             List<WorkerId> releases,
-            Turn turn,
+            Transition transition,
             @Nullable String note) {
         public Step {
             starts = new TreeMap<>(starts);
@@ -84,7 +84,7 @@ public final class ManagedPlan {
                     && unhealthy.isEmpty()
                     && drains.isEmpty()
                     && releases.isEmpty()
-                    && turn == Turn.NONE;
+                    && transition == Transition.NONE;
         }
     }
 
@@ -119,13 +119,14 @@ public final class ManagedPlan {
 
     /** The step of a daemon in a state, at a time that may be later. */
     public static Step step(ClusterState state, ManagedNeed need, long nowMillis) {
-        var planner = new ManagedPosts(state, need, nowMillis);
-        state.eachWorkerOf(need.daemon().key().cluster(), planner::look);
+        var planner = new DaemonInstancePlanner(state, need, nowMillis);
+        state.eachWorkerOf(need.daemon().key().cluster(), planner::reconcile);
         ManagedDeployment deployment = state.managed().ongoing(need.daemon());
-        Turn turn = deployment == null ? Turn.NONE : turn(deployment, planner, nowMillis);
-        List<WorkerId> drains = planner.isBusy() || need.daemon().stalled() || (deployment != null && turn != Turn.WORK)
-                ? List.of()
-                : planner.nextBatch();
+        Transition turn = deployment == null ? Transition.NONE : transition(deployment, planner, nowMillis);
+        List<WorkerId> drains =
+                planner.isBusy() || need.daemon().stalled() || (deployment != null && turn != Transition.WORK)
+                        ? List.of()
+                        : planner.nextBatch();
         return new Step(
                 planner.starts(),
                 planner.stops(),
@@ -136,27 +137,27 @@ public final class ManagedPlan {
                 planner.note());
     }
 
-    private static Turn turn(ManagedDeployment deployment, ManagedPosts planner, long nowMillis) {
+    private static Transition transition(ManagedDeployment deployment, DaemonInstancePlanner planner, long nowMillis) {
         long bakeUntil = deployment.bakeUntilMillis();
         if (planner.isBusy()) {
-            return bakeUntil == 0 ? Turn.NONE : Turn.WORK;
+            return bakeUntil == 0 ? Transition.NONE : Transition.WORK;
         }
         if (bakeUntil == 0) {
-            return Turn.BAKE;
+            return Transition.BAKE;
         }
         if (nowMillis < bakeUntil) {
-            return Turn.NONE;
+            return Transition.NONE;
         }
-        return planner.isDone() ? Turn.COMPLETE : Turn.WORK;
+        return planner.isDone() ? Transition.COMPLETE : Transition.WORK;
     }
 
     /** Whether a task runs and passes its health checks or, without any, has run long enough. */
-    public static boolean isProved(Task task, long nowMillis) {
+    public static boolean isStable(Task task, long nowMillis) {
         long started = task.times().startedAt();
         return task.wanted()
                 && task.last() == Task.Status.RUNNING
                 && task.passing()
-                && (task.checked() || started + PROOF_MILLIS <= nowMillis);
+                && (task.checked() || started + MIN_UPTIME_MILLIS <= nowMillis);
     }
 
     /** Whether a worker has tasks that draining moves to others. */

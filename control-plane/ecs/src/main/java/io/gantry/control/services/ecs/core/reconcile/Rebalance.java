@@ -5,8 +5,8 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.capacity.Split;
 import io.gantry.control.services.ecs.core.schedule.Demand;
-import io.gantry.control.services.ecs.core.schedule.Evenness;
 import io.gantry.control.services.ecs.core.schedule.SplitPlan;
+import io.gantry.control.services.ecs.core.schedule.SpreadBalance;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rebalance {
     private final ClusterState state;
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final RandomGenerator random;
 
     private Rebalance(ClusterState state, ServiceTasks serviceTasks, RandomGenerator random) {
         this.state = state;
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.random = random;
     }
 
@@ -46,7 +46,7 @@ public final class Rebalance {
 
     /** How many tasks may be started now so that others can go. */
     public static int movesLeft(ServiceTasks serviceTasks, @Nullable Rate budget) {
-        if (budget == null || !ZoneBalance.isSettled(serviceTasks)) {
+        if (budget == null || !ZoneBalance.isSteady(serviceTasks)) {
             return 0;
         }
         long since = serviceTasks.nowMillis() - budget.perMillis();
@@ -69,7 +69,7 @@ public final class Rebalance {
     }
 
     private @Nullable SplitPlan next(Demand demand) {
-        for (Capacity part : ZoneBalance.parts(census.service())) {
+        for (Capacity part : ZoneBalance.parts(serviceTasks.service())) {
             for (Capacity candidate : candidates(part)) {
                 SplitPlan plan = SplitPlan.of(state, demand.on(candidate), random);
                 if (!plan.places().isEmpty()
@@ -84,7 +84,7 @@ public final class Rebalance {
     /** The whole capacity first, then each of its zones. */
     private List<Capacity> candidates(Capacity part) {
         var zones = new TreeSet<String>();
-        state.workersOf(census.service().key().cluster())
+        state.workersOf(serviceTasks.service().key().cluster())
                 .filter(part::has)
                 .flatMap(worker -> Stream.ofNullable(worker.attributes().get(Capacity.ZONE_ATTRIBUTE)))
                 .forEach(zones::add);
@@ -95,7 +95,7 @@ public final class Rebalance {
 
     /** Whether starting a task on {@code to} and stopping the worst-placed one improves the spread. */
     private boolean isBetter(WorkerId to, Capacity part) {
-        Service service = census.service();
+        Service service = serviceTasks.service();
         Worker target = Check.present(state.workers().get(to), to);
         if (target.excluded(state.nowMillis())
                 || LaunchFailures.workersOf(
@@ -103,17 +103,17 @@ public final class Rebalance {
                         .contains(to)) {
             return false;
         }
-        Task like = census.sound().stream()
-                .filter(task -> Capacity.of(task).equals(part) && census.healthy(task))
+        Task like = serviceTasks.viable().stream()
+                .filter(task -> Capacity.of(task).equals(part) && serviceTasks.healthy(task))
                 .findFirst()
                 .orElse(null);
         if (like == null) {
             return false;
         }
         Task more = like.on(to);
-        var living = new ArrayList<>(census.sound());
+        var living = new ArrayList<>(serviceTasks.viable());
         living.add(more);
-        var order = new StopOrder(state, census, random);
+        var order = new StopOrder(state, serviceTasks, random);
         List<Task> stopOrder =
                 ZoneBalance.mostCrowdedFirst(state, service, order.among(living).toList(), living);
         Task gone = Split.surplus(service.spec().capacityProviderStrategy(), stopOrder, living, 1).stream()
@@ -121,7 +121,12 @@ public final class Rebalance {
                 .orElse(null);
         return gone != null
                 && !gone.equals(more)
-                && Evenness.improves(
-                        state, census.sound(), gone.worker(), to, service.spec().placementStrategy(), order.avoid());
+                && SpreadBalance.improves(
+                        state,
+                        serviceTasks.viable(),
+                        gone.worker(),
+                        to,
+                        service.spec().placementStrategy(),
+                        order.avoid());
     }
 }

@@ -38,7 +38,7 @@ public final class Reconciler {
 
     private final ClusterState state;
     private final Service service;
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final @Nullable SourceRevision source;
     private final IdSource ids;
     private final RandomGenerator random;
@@ -49,15 +49,15 @@ public final class Reconciler {
      * @param plan its next step, null if there is nothing to do now
      * @param missing tasks that it lacks and that cannot be started now; 0 with a next step
      */
-    public record Look(@Nullable CommitPlan plan, int missing) {
-        private static final Look NOTHING = new Look(null, 0);
+    public record Result(@Nullable CommitPlan plan, int missing) {
+        private static final Result NOTHING = new Result(null, 0);
     }
 
     private Reconciler(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
         this.state = state;
         this.service = service;
-        this.census = ServiceTasks.of(state, service);
-        this.source = SourceRevision.of(census);
+        this.serviceTasks = ServiceTasks.of(state, service);
+        this.source = SourceRevision.of(serviceTasks);
         this.ids = ids;
         this.random = random;
     }
@@ -67,19 +67,19 @@ public final class Reconciler {
      * update: start up to maximumPercent, stop down to minimumHealthyPercent.
      */
     public static @Nullable CommitPlan next(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
-        return look(state, service, ids, random).plan();
+        return reconcile(state, service, ids, random).plan();
     }
 
     /** Like {@link #next}, and also reports how many tasks are missing. */
-    public static Look look(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
+    public static Result reconcile(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
         if (!service.active()) {
-            return Look.NOTHING;
+            return Result.NOTHING;
         }
         if (service.daemon()) {
             CommitPlan plan = DaemonPlan.next(state, service, ids);
             return plan == null
-                    ? new Look(null, new Reconciler(state, service, ids, random).missing())
-                    : new Look(plan, 0);
+                    ? new Result(null, new Reconciler(state, service, ids, random).missing())
+                    : new Result(plan, 0);
         }
         List<Service> lanes = new ArrayList<>(Lanes.of(service));
         if (lanes.size() > 1) {
@@ -91,16 +91,16 @@ public final class Reconciler {
             var reconciler = new Reconciler(state, lane, ids, random);
             CommitPlan plan = reconciler.next();
             if (plan != null) {
-                return new Look(plan, 0);
+                return new Result(plan, 0);
             }
             missing += reconciler.missing();
         }
-        return new Look(null, missing);
+        return new Result(null, missing);
     }
 
     /** A deployment that has failed wants no more tasks. */
     private int missing() {
-        return (service.primary().stalled() ? 0 : census.missing()) + replacements();
+        return (service.primary().stalled() ? 0 : serviceTasks.missing()) + replacements();
     }
 
     private int replacements() {
@@ -127,10 +127,11 @@ public final class Reconciler {
         Service earlier = from.asService(state);
         long number = from.deployment().number();
         List<Task> own =
-                census.all().filter(task -> task.deployment() == number).toList();
+                serviceTasks.all().filter(task -> task.deployment() == number).toList();
         SplitPlan plan = SplitPlan.of(state, demand(earlier, definition, count), split(earlier, own), random);
         String eventMessage = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
-        if (plan.places().isEmpty() && (eventMessage == null || service.hasSaid(eventMessage, state.nowMillis()))) {
+        if (plan.places().isEmpty()
+                && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis()))) {
             return null;
         }
         return new CommitPlan(
@@ -157,17 +158,17 @@ public final class Reconciler {
         int count = Math.max(0, startsNow());
         SplitPlan moved = count > 0 || !stops.isEmpty() ? null : moved(definition);
         SplitPlan plan = moved == null
-                ? SplitPlan.of(state, demand(service, definition, count), split(service, census.sound()), random)
+                ? SplitPlan.of(state, demand(service, definition, count), split(service, serviceTasks.viable()), random)
                 : moved;
         List<Start> starts = starts(service, plan, definition, moved != null);
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
-        String eventMessage = complaint(plan, stops, preemption.helped());
-        boolean isRecent = eventMessage != null && service.hasSaid(eventMessage, state.nowMillis());
+        String eventMessage = eventMessage(plan, stops, preemption.coveredTasks());
+        boolean isRecent = eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis());
         if (starts.isEmpty()
                 && stops.isEmpty()
                 && preemption.evictions().isEmpty()
                 // Any plan gives up the lost tasks that the service no longer needs.
-                && census.lost().size() <= census.missing()
+                && serviceTasks.lost().size() <= serviceTasks.missing()
                 && (eventMessage == null || isRecent)) {
             return null;
         }
@@ -180,7 +181,9 @@ public final class Reconciler {
                 eventMessage,
                 Lanes.number(service),
                 preemption.evictions(),
-                plan.unplaced() > preemption.helped() ? plan.reasonCode(Launches.launchType(service.spec())) : null);
+                plan.unplaced() > preemption.coveredTasks()
+                        ? plan.reasonCode(Launches.launchType(service.spec()))
+                        : null);
     }
 
     private Preemption preemption(SplitPlan plan) {
@@ -216,9 +219,9 @@ public final class Reconciler {
 
     /** Places beyond the desired count, so that others can go: of zones first, then of container instances. */
     private @Nullable SplitPlan moved(TaskDefinitionRow definition) {
-        Move move = ZoneBalance.next(state, census, definition);
+        Move move = ZoneBalance.next(state, serviceTasks, definition);
         return move == null
-                ? Rebalance.next(state, census, demand(service, definition, 1), random)
+                ? Rebalance.next(state, serviceTasks, demand(service, definition, 1), random)
                 : SplitPlan.of(state, demand(service, definition, move.count()).on(move.capacity()), random);
     }
 
@@ -234,7 +237,8 @@ public final class Reconciler {
             return 0;
         }
         return Math.min(
-                Math.min(MAX_STARTS, census.startable()), Math.min(census.missing(), census.room() - replacements()));
+                Math.min(MAX_STARTS, serviceTasks.startable()),
+                Math.min(serviceTasks.missing(), serviceTasks.room() - replacements()));
     }
 
     private List<TaskId> stops() {
@@ -242,7 +246,7 @@ public final class Reconciler {
         if (candidates.isEmpty()) {
             return List.of();
         }
-        var budget = new StopBudget(state, census);
+        var budget = new StopBudget(state, serviceTasks);
         var stops = new ArrayList<TaskId>();
         candidates.stream().filter(budget::allows).map(Task::id).forEach(stops::add);
         return stops;
@@ -253,29 +257,33 @@ public final class Reconciler {
      * have to be replaced.
      */
     private Stream<Task> stopCandidates() {
-        boolean lacks = service.primary().stalled() ? source != null && source.missing() > 0 : census.missing() > 0;
-        boolean stuck = lacks && service.maximum() <= census.alive();
-        int maxUnhealthy = stuck ? Math.max(1, census.replaced()) : census.replaced();
-        var order = new StopOrder(state, census, random);
-        Stream<Task> surplus = census.excess() == 0 ? Stream.of() : surplus(order);
+        boolean lacks =
+                service.primary().stalled() ? source != null && source.missing() > 0 : serviceTasks.missing() > 0;
+        boolean stuck = lacks && service.maximum() <= serviceTasks.alive();
+        int maxUnhealthy = stuck ? Math.max(1, serviceTasks.replaced()) : serviceTasks.replaced();
+        var order = new StopOrder(state, serviceTasks, random);
+        Stream<Task> surplus = serviceTasks.excess() == 0 ? Stream.of() : surplus(order);
         Stream<Task> unhealthy = maxUnhealthy == 0 ? Stream.of() : order.unhealthy();
-        Stream<Task> leaving = census.leaving().isEmpty() ? Stream.of() : order.leaving();
+        Stream<Task> leaving = serviceTasks.leaving().isEmpty() ? Stream.of() : order.leaving();
         return Stream.of(surplus, unhealthy.limit(maxUnhealthy), leaving).flatMap(tasks -> tasks);
     }
 
     /** By capacity providers, then by zones if they are to be even, then as strategies say. */
     private Stream<Task> surplus(StopOrder order) {
         List<Task> stopOrder =
-                ZoneBalance.mostCrowdedFirst(state, service, order.surplus().toList(), census.sound());
-        return Split.surplus(service.spec().capacityProviderStrategy(), stopOrder, census.sound(), census.excess())
+                ZoneBalance.mostCrowdedFirst(state, service, order.surplus().toList(), serviceTasks.viable());
+        return Split.surplus(
+                service.spec().capacityProviderStrategy(), stopOrder, serviceTasks.viable(), serviceTasks.excess())
                 .stream();
     }
 
-    private @Nullable String complaint(SplitPlan plan, List<TaskId> stops, int helped) {
+    private @Nullable String eventMessage(SplitPlan plan, List<TaskId> stops, int helped) {
         if (plan.unplaced() > helped) {
             return unplaced(service, plan);
         }
-        return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0 ? null : Obstacles.unreported(state, census);
+        return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0
+                ? null
+                : RolloutBlockers.unreported(state, serviceTasks);
     }
 
     private String unplaced(Service service, SplitPlan plan) {

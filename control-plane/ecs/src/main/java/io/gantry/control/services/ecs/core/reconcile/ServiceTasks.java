@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceTasks(
         Service service,
         List<Task> current,
-        List<Task> sound,
+        List<Task> viable,
         List<Task> leaving,
         Set<WorkerId> draining,
         long nowMillis,
@@ -56,7 +56,7 @@ public record ServiceTasks(
 
     public ServiceTasks {
         current = List.copyOf(current);
-        sound = List.copyOf(sound);
+        viable = List.copyOf(viable);
         leaving = List.copyOf(leaving);
         draining = Set.copyOf(draining);
         lost = List.copyOf(lost);
@@ -225,22 +225,22 @@ public record ServiceTasks(
     public int minimumHealthy() {
         // Above the desired count, the last old tasks could never stop.
         int share = level < 2 ? service.minimumHealthy() : Math.min(service.minimumHealthy(), service.desiredCount());
-        Integer most = atATime();
+        Integer most = maxParallel();
         return most == null ? share : Math.max(share, service.desiredCount() - most);
     }
 
     /** How many tasks may be started before those that were started have proved healthy. */
     public int startable() {
-        Integer max = atATime();
+        Integer max = maxParallel();
         if (max == null) {
             return Integer.MAX_VALUE;
         }
-        long beginning = sound().stream().filter(task -> !healthy(task)).count();
+        long beginning = viable().stream().filter(task -> !healthy(task)).count();
         return Math.toIntExact(Math.max(0, max - beginning));
     }
 
     /** How many tasks a deployment that is under way may start at a time; null for any number. */
-    private @Nullable Integer atATime() {
+    private @Nullable Integer maxParallel() {
         return !service.deployments().isEmpty() && service.primary().rollout() == Deployment.Rollout.IN_PROGRESS
                 ? service.maxParallel()
                 : null;
@@ -248,12 +248,12 @@ public record ServiceTasks(
 
     /** Tasks that the primary deployment lacks; unhealthy and leaving ones count as missing. */
     public int missing() {
-        return Math.max(0, service.desiredCount() - sound().size());
+        return Math.max(0, service.desiredCount() - viable().size());
     }
 
     /** Tasks beyond the desired count that have to prove healthy before others go for them. */
     private int unproved() {
-        long unproved = sound().stream()
+        long unproved = viable().stream()
                 .filter(task -> task.provision().balancing() && !healthy(task))
                 .count();
         return Math.clamp(service.maximum() - service.desiredCount(), 0, (int) unproved);
@@ -261,7 +261,7 @@ public record ServiceTasks(
 
     /** Viable tasks beyond the desired count; unhealthy ones are not surplus, but are replaced. */
     public int excess() {
-        return Math.max(0, sound().size() - unproved() - service.desiredCount());
+        return Math.max(0, viable().size() - unproved() - service.desiredCount());
     }
 
     /** Whether it has to be replaced as its health checks say that it does not work. */
@@ -293,7 +293,7 @@ public record ServiceTasks(
      */
     public int replaced() {
         int proved = Math.toIntExact(current.stream().filter(this::healthy).count());
-        int unhealthy = current.size() - sound().size();
+        int unhealthy = current.size() - viable().size();
         return Math.clamp(proved + unhealthy - service.desiredCount(), 0, unhealthy);
     }
 }

@@ -40,7 +40,7 @@ public final class StartBudget {
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();
         this.shares = strategy.isEmpty()
                 ? null
-                : new HashMap<>(Split.of(strategy, serviceTasks.sound()).next(missing));
+                : new HashMap<>(Split.of(strategy, serviceTasks.viable()).next(missing));
     }
 
     /** Whether the task may be started now. */

@@ -9,14 +9,14 @@ import io.gantry.control.services.ecs.core.state.Task;
  * planning and validation.
  */
 public final class StopBudget {
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final HealthyMinimum minimum;
     private int spareAcrossLanes;
     private int running;
     private int excess;
 
     public StopBudget(ClusterState state, ServiceTasks serviceTasks) {
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.minimum = new HealthyMinimum(serviceTasks);
         this.spareAcrossLanes = spareAcrossLanes(state, serviceTasks);
         this.running =
@@ -38,13 +38,13 @@ public final class StopBudget {
 
     /** Whether the task may be stopped; if so, it counts as stopped from now on. */
     public boolean allows(Task task) {
-        return !census.isProtected(task) && affords(task);
+        return !serviceTasks.isProtected(task) && affords(task);
     }
 
     /** As {@link #allows}, if nothing were protected. */
     boolean affords(Task task) {
-        boolean viable = census.stays(task) && !census.failing(task);
-        boolean counts = census.healthy(task);
+        boolean viable = serviceTasks.stays(task) && !serviceTasks.failing(task);
+        boolean counts = serviceTasks.healthy(task);
         boolean allowed = (viable ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
                 && (!counts || spareAcrossLanes > 0);
         if (allowed) {
@@ -58,13 +58,14 @@ public final class StopBudget {
 
     /** New tasks that run have not proved healthy, but are better than some that do not run yet. */
     private boolean isNeeded(Task task, boolean counts) {
-        return (counts && minimum.healthy() <= leastHealthy())
-                || (ServiceTasks.runs(task) && running <= leastHealthy())
+        return (counts && minimum.healthy() <= minHealthy())
+                || (ServiceTasks.runs(task) && running <= minHealthy())
                 || minimum.wouldBeReplaced(task);
     }
 
     /** More than the service wants it need not have, whatever its percentages say. */
-    private int leastHealthy() {
-        return Math.min(census.service().minimumHealthy(), census.service().desiredCount());
+    private int minHealthy() {
+        return Math.min(
+                serviceTasks.service().minimumHealthy(), serviceTasks.service().desiredCount());
     }
 }

@@ -17,33 +17,33 @@ import java.util.stream.Stream;
  */
 final class StopOrder {
     private final ClusterState state;
-    private final ServiceTasks census;
+    private final ServiceTasks serviceTasks;
     private final RandomGenerator random;
 
     StopOrder(ClusterState state, ServiceTasks serviceTasks, RandomGenerator random) {
         this.state = state;
-        this.census = serviceTasks;
+        this.serviceTasks = serviceTasks;
         this.random = random;
     }
 
     /** Viable tasks, of which there may be too many. */
     Stream<Task> surplus() {
-        return order(census.current(), census.sound());
+        return order(serviceTasks.current(), serviceTasks.viable());
     }
 
     /** Tasks that have failed their health checks. */
     Stream<Task> unhealthy() {
         return order(
-                census.current(),
-                census.current().stream().filter(census::failing).toList());
+                serviceTasks.current(),
+                serviceTasks.current().stream().filter(serviceTasks::failing).toList());
     }
 
     /** Tasks that have to be replaced. */
     Stream<Task> leaving() {
         return order(
-                Stream.concat(census.current().stream(), census.leaving().stream())
+                Stream.concat(serviceTasks.current().stream(), serviceTasks.leaving().stream())
                         .toList(),
-                census.leaving());
+                serviceTasks.leaving());
     }
 
     /** Viable tasks, as if these were all of them. */
@@ -53,30 +53,36 @@ final class StopOrder {
 
     /** Groups beside which the tasks had better not be. */
     List<String> avoid() {
-        Service service = census.service();
+        Service service = serviceTasks.service();
         return Preference.of(service.tags(), state.clusters().get(service.key().cluster()))
                 .avoid();
     }
 
     private Stream<Task> order(List<Task> counted, List<Task> offered) {
         List<Task> free =
-                offered.stream().filter(task -> !census.isProtected(task)).toList();
+                offered.stream().filter(task -> !serviceTasks.isProtected(task)).toList();
         return ScaleIn.order(
-                state, counted, free, leastUseful(), census.service().spec().placementStrategy(), avoid(), random)
+                state,
+                counted,
+                free,
+                leastUseful(),
+                serviceTasks.service().spec().placementStrategy(),
+                avoid(),
+                random)
                 .stream();
     }
 
     private Comparator<Task> leastUseful() {
         return Comparator.comparing((Task task) -> task.last() == Status.RUNNING)
                 .thenComparing(task -> !ServiceTasks.isUnhealthy(task))
-                .thenComparing(census::healthy)
-                .thenComparing(task -> !census.draining().contains(task.worker()))
+                .thenComparing(serviceTasks::healthy)
+                .thenComparing(task -> !serviceTasks.draining().contains(task.worker()))
                 .thenComparingInt(this::revisionAge);
     }
 
     /** Later revisions have had less time to show that they work. */
     private int revisionAge(Task task) {
-        return Math.toIntExact(census.service().deployments().stream()
+        return Math.toIntExact(serviceTasks.service().deployments().stream()
                 .takeWhile(each -> each.number() != task.deployment())
                 .count());
     }

@@ -53,16 +53,16 @@ public final class ZoneBalance {
 
     /** Whether tasks may be started beyond the desired count now, as far as the maximum lets us. */
     public static boolean mayStart(ServiceTasks serviceTasks) {
-        return isOn(serviceTasks.service()) && isSettled(serviceTasks);
+        return isOn(serviceTasks.service()) && isSteady(serviceTasks);
     }
 
     /** Whether the service has what it wants, no more and no less. */
-    static boolean isSettled(ServiceTasks serviceTasks) {
+    static boolean isSteady(ServiceTasks serviceTasks) {
         Service service = serviceTasks.service();
         return service.steady()
                 && serviceTasks.missing() == 0
                 && serviceTasks.leaving().isEmpty()
-                && serviceTasks.sound().size() == service.desiredCount();
+                && serviceTasks.viable().size() == service.desiredCount();
     }
 
     /** The next step, null if the service is even or has other things to do. */
@@ -114,7 +114,7 @@ public final class ZoneBalance {
                         worker -> worker.connected() && part.has(worker) && suits.test(worker))
                 .forEach(zone -> usable.put(zone, 0));
         var tasks = new TreeMap<>(usable);
-        serviceTasks.sound().stream()
+        serviceTasks.viable().stream()
                 .filter(task -> Capacity.of(task).equals(part))
                 .flatMap(task -> Stream.ofNullable(zone(state.workers().get(task.worker()))))
                 .forEach(zone -> tasks.merge(zone, 1, Integer::sum));
@@ -122,11 +122,11 @@ public final class ZoneBalance {
             return null;
         }
         usable.replaceAll((zone, none) -> tasks.getOrDefault(zone, none));
-        String target = least(usable);
+        String target = zoneWithFewest(usable);
         int count = 0;
         while (count < room) {
-            String from = most(tasks);
-            String to = least(usable);
+            String from = zoneWithMost(tasks);
+            String to = zoneWithFewest(usable);
             if (tasks.getOrDefault(from, 0) - usable.getOrDefault(to, 0) <= 1) {
                 break;
             }
@@ -139,14 +139,14 @@ public final class ZoneBalance {
         return count == 0 ? null : new Move(part.in(target), count);
     }
 
-    private static String least(Map<String, Integer> tasks) {
+    private static String zoneWithFewest(Map<String, Integer> tasks) {
         return tasks.entrySet().stream()
                 .min(Map.Entry.comparingByValue())
                 .orElseThrow()
                 .getKey();
     }
 
-    private static String most(Map<String, Integer> tasks) {
+    private static String zoneWithMost(Map<String, Integer> tasks) {
         return tasks.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .orElseThrow()
@@ -177,7 +177,7 @@ public final class ZoneBalance {
         var ordered = new ArrayList<Task>();
         while (!queues.isEmpty()) {
             Map.Entry<String, ArrayDeque<Task>> next = queues.entrySet().stream()
-                    .max(Comparator.comparing(ZoneBalance::beginsWithUseless)
+                    .max(Comparator.comparing(ZoneBalance::beginsWithNonRunning)
                             .thenComparing(each -> crowd.getOrDefault(each.getKey(), 0)))
                     .orElseThrow();
             ordered.add(next.getValue().removeFirst());
@@ -189,7 +189,7 @@ public final class ZoneBalance {
         return ordered;
     }
 
-    private static boolean beginsWithUseless(Map.Entry<String, ArrayDeque<Task>> zone) {
+    private static boolean beginsWithNonRunning(Map.Entry<String, ArrayDeque<Task>> zone) {
         return zone.getValue().getFirst().last() != Task.Status.RUNNING;
     }
 

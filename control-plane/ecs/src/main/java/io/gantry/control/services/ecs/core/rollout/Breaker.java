@@ -19,9 +19,9 @@ import software.amazon.awssdk.services.ecs.model.ThresholdType;
  *     circuit breaker detects failures</a>
  */
 public record Breaker(boolean on, boolean rollsBack, boolean resets, int threshold) {
-    private static final int PERCENT = 50;
-    private static final int LEAST = 3;
-    private static final int MOST = 200;
+    private static final int DEFAULT_PERCENT = 50;
+    private static final int MIN_THRESHOLD = 3;
+    private static final int MAX_THRESHOLD = 200;
 
     /** That of a service with so many tasks. */
     public static Breaker of(@Nullable DeploymentConfiguration configuration, int desired) {
@@ -39,7 +39,7 @@ public record Breaker(boolean on, boolean rollsBack, boolean resets, int thresho
     private static int threshold(DeploymentCircuitBreaker breaker, int desired) {
         ThresholdConfiguration configured = breaker.thresholdConfiguration();
         Integer given = configured == null ? null : configured.value();
-        long value = given == null ? PERCENT : given;
+        long value = given == null ? DEFAULT_PERCENT : given;
         ThresholdType type = configured == null ? null : configured.type();
         if (type == ThresholdType.COUNT) {
             return (int) Math.max(1, value);
@@ -47,6 +47,6 @@ public record Breaker(boolean on, boolean rollsBack, boolean resets, int thresho
         long share = Math.ceilDiv(desired * value, 100L);
         return type == ThresholdType.UNBOUNDED_PERCENT
                 ? Math.clamp(share, 1, Integer.MAX_VALUE)
-                : Math.clamp(share, LEAST, MOST);
+                : Math.clamp(share, MIN_THRESHOLD, MAX_THRESHOLD);
     }
 }

@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookTargetTy
 
 /** Creates, expires and evaluates the lifecycle hooks of a deployment stage. */
 final class Hooks {
-    private static final int STANDARD_MINUTES = 1_440;
+    private static final int DEFAULT_TIMEOUT_MINUTES = 1_440;
     private static final long MINUTE_MILLIS = 60_000;
 
     private Hooks() {}
@@ -38,7 +38,7 @@ final class Hooks {
         boolean pause = hook.targetType() == DeploymentLifecycleHookTargetType.PAUSE;
         var timeout = hook.timeoutConfiguration();
         Integer configured = timeout == null ? null : timeout.timeoutInMinutes();
-        long minutes = configured == null ? STANDARD_MINUTES : configured;
+        long minutes = configured == null ? DEFAULT_TIMEOUT_MINUTES : configured;
         boolean continues = timeout != null && timeout.action() == DeploymentLifecycleHookAction.CONTINUE;
         return new Hook(
                 id(row, staging, index),

@@ -23,29 +23,30 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
  */
 public final class Stages {
     /** No stage takes longer. */
-    public static final long LONGEST_STAGE_MILLIS = 24L * 60 * 60 * 1000;
+    public static final long MAX_STAGE_MILLIS = 24L * 60 * 60 * 1000;
 
     /** No deployment takes longer, whatever its hooks may wait for. */
-    public static final long LONGEST_MILLIS = 30 * LONGEST_STAGE_MILLIS;
+    public static final long MAX_DEPLOYMENT_MILLIS = 30 * MAX_STAGE_MILLIS;
 
     private final ServiceDeployment row;
     private final DeploymentConfiguration configuration;
     private final Staging staging;
-    private final Fleet fleet;
+    private final RevisionReadiness readiness;
     private final Traffic traffic;
     private final long nowMillis;
 
-    private Stages(ServiceDeployment row, Staging staging, Fleet readiness, Traffic traffic, long nowMillis) {
+    private Stages(
+            ServiceDeployment row, Staging staging, RevisionReadiness readiness, Traffic traffic, long nowMillis) {
         this.row = row;
         this.configuration = row.configuration();
         this.staging = staging;
-        this.fleet = readiness;
+        this.readiness = readiness;
         this.traffic = traffic;
         this.nowMillis = nowMillis;
     }
 
     /** Whether deployments of that configuration go by stages. */
-    public static boolean apply(@Nullable DeploymentConfiguration configuration) {
+    public static boolean isStaged(@Nullable DeploymentConfiguration configuration) {
         DeploymentStrategy strategy = configuration == null ? null : configuration.strategy();
         return strategy != null
                 && strategy != DeploymentStrategy.ROLLING
@@ -104,12 +105,13 @@ public final class Stages {
     }
 
     /** What comes next. */
-    public static Step next(ServiceDeployment row, Staging staging, Fleet readiness, Traffic traffic, long nowMillis) {
+    public static Step next(
+            ServiceDeployment row, Staging staging, RevisionReadiness readiness, Traffic traffic, long nowMillis) {
         return new Stages(row, staging, readiness, traffic, nowMillis).next();
     }
 
     private Step next() {
-        if (timesOut() && !staging.back() && nowMillis >= row.times().created() + LONGEST_MILLIS) {
+        if (timesOut() && !staging.back() && nowMillis >= row.times().created() + MAX_DEPLOYMENT_MILLIS) {
             return new Step.Fail("The deployment has taken longer than 30 days.");
         }
         return switch (staging.phase()) {
@@ -126,7 +128,7 @@ public final class Stages {
 
     private Step work() {
         if (!isDone()) {
-            return timesOut() && nowMillis >= staging.sinceMillis() + LONGEST_STAGE_MILLIS
+            return timesOut() && nowMillis >= staging.sinceMillis() + MAX_STAGE_MILLIS
                     ? new Step.Fail("The stage " + staging.stage() + " has timed out.")
                     : new Step.Stay();
         }
@@ -139,10 +141,10 @@ public final class Stages {
 
     private boolean isDone() {
         return switch (staging.stage()) {
-            case RECONCILE_SERVICE -> fleet.othersGone();
-            case SCALE_UP -> staging.back() ? fleet.blueReady() : fleet.greenReady();
+            case RECONCILE_SERVICE -> readiness.othersGone();
+            case SCALE_UP -> staging.back() ? readiness.blueReady() : readiness.greenReady();
             case TEST_TRAFFIC_SHIFT, PRODUCTION_TRAFFIC_SHIFT -> traffic.hasSettled(staging, nowMillis);
-            case CLEAN_UP -> fleet.othersGone() && (staging.back() ? fleet.greenGone() : fleet.blueGone());
+            case CLEAN_UP -> readiness.othersGone() && (staging.back() ? readiness.greenGone() : readiness.blueGone());
             case PRE_SCALE_UP,
                     POST_SCALE_UP,
                     POST_TEST_TRAFFIC_SHIFT,
@@ -233,7 +235,7 @@ public final class Stages {
     /** The latest time to reconcile again, in milliseconds since the epoch; 0 for never. */
     public static long wakesAt(ServiceDeployment row, Staging staging) {
         return switch (staging.phase()) {
-            case WORK -> staging.sinceMillis() + LONGEST_STAGE_MILLIS;
+            case WORK -> staging.sinceMillis() + MAX_STAGE_MILLIS;
             case HOOKS -> Hooks.firstExpiry(staging.hooks());
             case BAKE -> staging.sinceMillis() + bakeMillis(row.configuration(), staging);
         };

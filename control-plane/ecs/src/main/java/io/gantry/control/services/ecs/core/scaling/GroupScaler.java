@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
  * @param weight the same machine's
  */
 public record GroupScaler(
-        GroupWorkers members,
+        GroupWorkers groupWorkers,
         String provider,
         AutoScalingGroupProvider settings,
         Resources size,
@@ -38,10 +38,10 @@ public record GroupScaler(
     public record Decision(StoredGroup group, @Nullable Long surplusSinceMillis) {}
 
     public Decision decide(@Nullable Long surplusSinceMillis) {
-        StoredGroup group = protect(members.group());
+        StoredGroup group = protect(groupWorkers.group());
         ManagedScaling scaling = settings.managedScaling();
-        List<Waiting> waiting = new WaitingTasks(members.state(), provider, members.workers()).find();
-        Resources daemons = members.daemonResources();
+        List<Waiting> waiting = new WaitingTasks(groupWorkers.state(), provider, groupWorkers.workers()).find();
+        Resources daemons = groupWorkers.daemonResources();
         List<Host> hosts = group.activeMachines().stream()
                 .map(machine -> host(machine, daemons, !waiting.isEmpty()))
                 .toList();
@@ -84,7 +84,7 @@ public record GroupScaler(
     }
 
     private Host host(Machine machine, Resources daemons, boolean tasksWait) {
-        Worker worker = members.workers().get(machine.id());
+        Worker worker = groupWorkers.workers().get(machine.id());
         if (worker == null) {
             return new Host(machine.id(), machine.size().minus(daemons), List.of(), false);
         }
@@ -96,8 +96,8 @@ public record GroupScaler(
     }
 
     private boolean isBusy(Machine machine) {
-        Worker worker = members.workers().get(machine.id());
-        return worker != null && members.tasksOn(worker) > 0;
+        Worker worker = groupWorkers.workers().get(machine.id());
+        return worker != null && groupWorkers.tasksOn(worker) > 0;
     }
 
     private boolean isWarmingUp(Machine machine) {

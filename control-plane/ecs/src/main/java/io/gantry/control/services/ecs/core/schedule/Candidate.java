@@ -9,7 +9,7 @@ final class Candidate {
     private Worker worker;
     private int ofGroup;
     private long[] own = {};
-    private double chance;
+    private double tieBreaker;
 
     /**
      * A worker as it is.
@@ -36,13 +36,13 @@ final class Candidate {
     }
 
     /** A random value that breaks ties. */
-    double chance() {
-        return chance;
+    double tieBreaker() {
+        return tieBreaker;
     }
 
     void rate(long[] rates, double nextTieBreaker) {
         this.own = rates;
-        this.chance = nextTieBreaker;
+        this.tieBreaker = nextTieBreaker;
     }
 
     /** One more task of the group. */
@@ -52,7 +52,7 @@ final class Candidate {
     }
 
     /** One task of the group less. */
-    void give(Footprint footprint) {
+    void release(Footprint footprint) {
         worker = worker.releasing(footprint, List.of());
         ofGroup--;
     }

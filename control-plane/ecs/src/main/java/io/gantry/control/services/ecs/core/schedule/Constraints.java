@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
  */
 public record Constraints(boolean distinctInstance, List<Query> memberOf) {
     private static final String DISTINCT = "distinctInstance";
-    private static final String MEMBER = "memberOf";
+    private static final String MEMBER_OF = "memberOf";
 
     public Constraints {
         memberOf = List.copyOf(memberOf);
@@ -59,7 +59,7 @@ public record Constraints(boolean distinctInstance, List<Query> memberOf) {
     /** The queries among them. */
     public static List<String> expressions(List<PlacementConstraint> constraints) {
         return constraints.stream()
-                .filter(each -> MEMBER.equals(each.typeAsString()))
+                .filter(each -> MEMBER_OF.equals(each.typeAsString()))
                 .flatMap(each -> Stream.ofNullable(each.expression()))
                 .toList();
     }

@@ -35,12 +35,12 @@ sealed interface Criterion {
     }
 
     /** A criterion whose value depends on one container instance alone. */
-    sealed interface Own extends Criterion {
+    sealed interface PerInstance extends Criterion {
         long of(Worker worker, int ofGroup);
     }
 
     /** Away from tasks of other groups; beyond ECS. */
-    record Avoid(List<String> groups) implements Own {
+    record Avoid(List<String> groups) implements PerInstance {
         @Override
         public long of(Worker worker, int ofGroup) {
             return here(worker).isEmpty() ? 0 : 1;
@@ -60,7 +60,7 @@ sealed interface Criterion {
     }
 
     /** Away from the workers that have just failed to start a task of the group. */
-    record AvoidFailed(Set<WorkerId> workers) implements Own {
+    record AvoidFailed(Set<WorkerId> workers) implements PerInstance {
         @Override
         public long of(Worker worker, int ofGroup) {
             return workers.contains(worker.id()) ? 1 : 0;
@@ -73,7 +73,7 @@ sealed interface Criterion {
     }
 
     /** Even over the container instances. */
-    record SpreadMachines() implements Own {
+    record SpreadInstances() implements PerInstance {
         @Override
         public long of(Worker worker, int ofGroup) {
             return ofGroup;
@@ -86,7 +86,7 @@ sealed interface Criterion {
     }
 
     /** Prefers the least free CPU. */
-    record PackCpu() implements Own {
+    record PackCpu() implements PerInstance {
         @Override
         public long of(Worker worker, int ofGroup) {
             return worker.free().cpuUnits();
@@ -99,7 +99,7 @@ sealed interface Criterion {
     }
 
     /** Prefers the least free memory. */
-    record PackMemory() implements Own {
+    record PackMemory() implements PerInstance {
         @Override
         public long of(Worker worker, int ofGroup) {
             return worker.free().memoryMib();
@@ -118,7 +118,7 @@ sealed interface Criterion {
      */
     static List<Criterion> of(List<PlacementStrategy> strategies) {
         if (strategies.isEmpty()) {
-            return List.of(new SpreadOver(ZONE), new SpreadMachines());
+            return List.of(new SpreadOver(ZONE), new SpreadInstances());
         }
         var criteria = new ArrayList<Criterion>();
         for (PlacementStrategy strategy : strategies) {
@@ -154,7 +154,7 @@ sealed interface Criterion {
             case SPREAD ->
                 field.startsWith(ATTRIBUTE)
                         ? new SpreadOver(field.substring(ATTRIBUTE.length()))
-                        : new SpreadMachines();
+                        : new SpreadInstances();
             case BINPACK -> field.toLowerCase(Locale.ROOT).equals("cpu") ? new PackCpu() : new PackMemory();
             case RANDOM, UNKNOWN_TO_SDK_VERSION -> throw new AssertionError("strategy was not validated: " + strategy);
         };

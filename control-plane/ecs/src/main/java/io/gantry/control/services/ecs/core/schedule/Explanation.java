@@ -7,7 +7,7 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.schedule.Criterion.Avoid;
 import io.gantry.control.services.ecs.core.schedule.Criterion.PackCpu;
 import io.gantry.control.services.ecs.core.schedule.Criterion.PackMemory;
-import io.gantry.control.services.ecs.core.schedule.Criterion.SpreadMachines;
+import io.gantry.control.services.ecs.core.schedule.Criterion.SpreadInstances;
 import io.gantry.control.services.ecs.core.schedule.Criterion.SpreadOver;
 import io.gantry.control.services.ecs.core.schedule.Refusal.Reason;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -110,7 +110,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                 String value = worker.attributes().get(attribute);
                 yield value == null ? "%d without it, used last".formatted(rate) : "%d in %s".formatted(rate, value);
             }
-            case SpreadMachines() -> rate + " here";
+            case SpreadInstances() -> rate + " here";
             case Avoid avoid -> rate == 0 ? "none here" : "beside " + String.join(", ", avoid.here(worker));
             case Criterion.AvoidFailed _ -> rate == 0 ? "none here" : "failed here";
             case PackCpu() -> rate + " units left";

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Preemption(List<Eviction> evictions, int waiting) {
     /** The limit of evictions per plan, so that a mistake cannot empty a cluster. */
-    public static final int MOST_AT_ONCE = 10;
+    public static final int MAX_EVICTIONS = 10;
 
-    private static final int MOST_MACHINES = 32;
+    private static final int MAX_CANDIDATES = 32;
 
     public static final Preemption NONE = new Preemption(List.of(), 0);
 
@@ -40,7 +40,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
     }
 
     /** How many unplaced tasks will get room, and so need no placement failure event. */
-    public int helped() {
+    public int coveredTasks() {
         return evictions.size() + waiting;
     }
 
@@ -61,7 +61,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
         Demand first = shortages.getFirst();
         int waiting = Claims.of(state, first.cluster(), first.group());
-        int left = MOST_AT_ONCE;
+        int left = MAX_EVICTIONS;
         var addresses = new AddressBudget(state, first, planned, waiting + left);
         int covered = waiting + soon;
         var evictions = new ArrayList<Eviction>();
@@ -95,8 +95,8 @@ public record Preemption(List<Eviction> evictions, int waiting) {
     /** Whether a task will have room when those that stop, and these, have stopped. */
     public static boolean makesRoom(
             Worker worker, List<Task> alive, List<Task> victims, Footprint footprint, int priority, long nowMillis) {
-        Room room = Room.of(worker, alive, priority, nowMillis);
-        victims.forEach(task -> room.give(task.footprint()));
+        FreeCapacity room = FreeCapacity.of(worker, alive, priority, nowMillis);
+        victims.forEach(task -> room.release(task.footprint()));
         return room.fits(footprint);
     }
 
@@ -110,7 +110,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         private final Function<Worker, @Nullable Reason> volumes;
         private final List<DaemonNeed> daemons;
         private final RandomGenerator random;
-        private final Map<String, Integer> importance = new HashMap<>();
+        private final Map<String, Integer> priorityByGroup = new HashMap<>();
 
         Search(ClusterState state, Demand demand, AddressBudget addresses, RandomGenerator random) {
             this.state = state;
@@ -127,23 +127,23 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             return demand.preference().priority();
         }
 
-        private record Ranked(Worker worker, int least, double chance) {}
+        private record Ranked(Worker worker, int lowestPriority, double tieBreaker) {}
 
         List<Eviction> find(int count) {
             var ranked = new ArrayList<Ranked>();
             state.eachWorkerOf(demand.cluster(), worker -> {
-                int lowest = leastImportant(worker);
-                if (lowest < priority() && demand.capacity().has(worker) && wouldDo(worker)) {
+                int lowest = lowestPriority(worker);
+                if (lowest < priority() && demand.capacity().has(worker) && isEligible(worker)) {
                     ranked.add(new Ranked(worker, lowest, random.nextDouble()));
                 }
             });
-            ranked.sort(Comparator.comparingInt(Ranked::least).thenComparingDouble(Ranked::chance));
+            ranked.sort(Comparator.comparingInt(Ranked::lowestPriority).thenComparingDouble(Ranked::tieBreaker));
             return choose(
-                    ranked.stream().limit(MOST_MACHINES).map(Ranked::worker).toList(), count);
+                    ranked.stream().limit(MAX_CANDIDATES).map(Ranked::worker).toList(), count);
         }
 
         /** Whether nothing but room speaks against a container instance, and it is large enough. */
-        boolean wouldDo(Worker worker) {
+        boolean isEligible(Worker worker) {
             Reason unfit = Fit.unfit(worker, demand.footprint());
             return unfit == null
                     && !worker.excluded(state.nowMillis())
@@ -156,16 +156,16 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
 
         /** The lowest priority that a task of the container instance may have, by their groups alone. */
-        private int leastImportant(Worker worker) {
+        private int lowestPriority(Worker worker) {
             int lowest = Integer.MAX_VALUE;
             for (String group : worker.groups().wanted().keySet()) {
-                lowest = Math.min(lowest, importance.computeIfAbsent(group, this::importanceOf));
+                lowest = Math.min(lowest, priorityByGroup.computeIfAbsent(group, this::priorityOf));
             }
             return lowest;
         }
 
         /** A group without a service counts as 0, as only its tasks' own tags give their priorities. */
-        private int importanceOf(String group) {
+        private int priorityOf(String group) {
             ServiceKey key = ServiceKey.ofGroup(demand.cluster(), group);
             if (key == null) {
                 return 0;
@@ -175,21 +175,21 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
 
         List<Eviction> choose(List<Worker> workers, int count) {
-            var selectors = new PriorityQueue<Bench>();
+            var selectors = new PriorityQueue<VictimSelector>();
             for (Worker worker : workers) {
-                var selector = new Bench(this, DaemonNeed.kept(state, daemons, worker));
-                if (selector.look()) {
+                var selector = new VictimSelector(this, DaemonNeed.kept(state, daemons, worker));
+                if (selector.selectVictims()) {
                     selectors.add(selector);
                 }
             }
             var evictions = new ArrayList<Eviction>();
             while (evictions.size() < count && !selectors.isEmpty()) {
-                Bench best = selectors.remove();
+                VictimSelector best = selectors.remove();
                 if (!addresses.take(demand, subnets, best.worker)) {
                     continue;
                 }
                 evictions.add(best.evict());
-                if (best.look()) {
+                if (best.selectVictims()) {
                     selectors.add(best);
                 }
             }
@@ -198,25 +198,26 @@ public record Preemption(List<Eviction> evictions, int waiting) {
     }
 
     /** Selects the tasks to evict on one container instance, accounting for earlier evictions there. */
-    private static final class Bench implements Comparable<Bench> {
-        private static final Comparator<Bench> ORDER = Comparator.comparingInt((Bench selector) -> selector.highest)
+    private static final class VictimSelector implements Comparable<VictimSelector> {
+        private static final Comparator<VictimSelector> ORDER = Comparator.comparingInt(
+                        (VictimSelector selector) -> selector.highest)
                 .thenComparingInt(selector -> selector.victims.size())
                 .thenComparing(selector -> selector.worker.id());
 
         private final Search search;
         private final Worker worker;
-        private final Room room;
+        private final FreeCapacity room;
         private final List<Task> movable;
         private int taken;
         private List<Task> victims = List.of();
         private int highest;
 
-        Bench(Search search, Worker worker) {
+        VictimSelector(Search search, Worker worker) {
             this.search = search;
             this.worker = worker;
             int priority = search.priority();
             List<Task> alive = search.state.aliveOn(worker.id()).toList();
-            this.room = Room.of(worker, alive, priority, search.state.nowMillis());
+            this.room = FreeCapacity.of(worker, alive, priority, search.state.nowMillis());
             this.movable = new ArrayList<>(alive.stream()
                     .filter(task -> mayGo(search.state, task, priority))
                     .sorted(spared(search.state, worker))
@@ -238,7 +239,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
 
         /** Selects the victims for one more task; returns false if evictions cannot make it fit. */
-        boolean look() {
+        boolean selectVictims() {
             // Without a lower-priority task here, no capacity is reserved.
             if (movable.isEmpty() && taken == 0) {
                 return false;
@@ -247,7 +248,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             if (taken > 0 && search.constraints.distinctInstance()) {
                 return false;
             }
-            movable.forEach(task -> room.give(task.footprint()));
+            movable.forEach(task -> room.release(task.footprint()));
             if (!room.fits(footprint)) {
                 return false;
             }
@@ -255,7 +256,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             for (Task task : movable) {
                 room.take(task.footprint());
                 if (!room.fits(footprint)) {
-                    room.give(task.footprint());
+                    room.release(task.footprint());
                     chosen.add(task);
                 }
             }
@@ -269,7 +270,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
 
         Eviction evict() {
-            victims.forEach(task -> room.give(task.footprint()));
+            victims.forEach(task -> room.release(task.footprint()));
             movable.removeAll(victims);
             room.take(search.demand.footprint());
             taken++;
@@ -277,7 +278,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         }
 
         @Override
-        public int compareTo(Bench other) {
+        public int compareTo(VictimSelector other) {
             return ORDER.compare(this, other);
         }
     }

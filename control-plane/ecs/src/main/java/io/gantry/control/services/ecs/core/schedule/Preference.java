@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 public record Preference(int priority, List<String> avoid, List<String> fallback) {
 
     /** The defaults. */
-    public static final Preference NONE = new Preference(Priority.USUAL, List.of(), List.of());
+    public static final Preference NONE = new Preference(Priority.DEFAULT_PRIORITY, List.of(), List.of());
 
     public Preference {
         avoid = List.copyOf(avoid);

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.core.schedule;
 
-import io.gantry.control.services.ecs.core.schedule.Criterion.Own;
+import io.gantry.control.services.ecs.core.schedule.Criterion.PerInstance;
 import io.gantry.control.services.ecs.core.schedule.Criterion.SpreadOver;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class Ranking {
     }
 
     /** The place that had best one task less first. */
-    static Ranking forGivingUp(List<Criterion> criteria, RandomGenerator random) {
+    static Ranking forScaleIn(List<Criterion> criteria, RandomGenerator random) {
         return new Ranking(criteria, -1, random);
     }
 
@@ -85,10 +85,10 @@ final class Ranking {
     void add(Candidate candidate) {
         var rates = new long[criteria.size()];
         for (int i = 0; i < rates.length; i++) {
-            rates[i] = criteria.get(i) instanceof Own own ? own.of(candidate.worker(), candidate.ofGroup()) : 0;
+            rates[i] = criteria.get(i) instanceof PerInstance own ? own.of(candidate.worker(), candidate.ofGroup()) : 0;
         }
         // Exponential and added up, chance is as fair to one that was just chosen as to the others.
-        candidate.rate(rates, candidate.chance() + random.nextExponential());
+        candidate.rate(rates, candidate.tieBreaker() + random.nextExponential());
         tier(candidate.worker()).candidates.add(candidate);
     }
 
@@ -122,7 +122,7 @@ final class Ranking {
                 return sign * compared;
             }
         }
-        return Double.compare(x.chance(), y.chance());
+        return Double.compare(x.tieBreaker(), y.tieBreaker());
     }
 
     private static long rate(Tier tier, Candidate candidate, int criterion) {
@@ -137,7 +137,7 @@ final class Ranking {
                 return sign * compared;
             }
         }
-        return Double.compare(a.chance(), b.chance());
+        return Double.compare(a.tieBreaker(), b.tieBreaker());
     }
 
     private Tier tier(Worker worker) {

@@ -24,26 +24,26 @@ import org.jspecify.annotations.Nullable;
  *     Tuning of Kubernetes, which does the same</a>
  */
 record Sample(List<Task> alive, int size, int all) {
-    private static final int LEAST = 500;
-    private static final int FOR_EACH_TASK = 2;
+    private static final int MIN_SIZE = 500;
+    private static final int EXTRA_WORKERS_PER_TASK = 2;
 
     /** Of so many container instances at most one may have a task of the service in the end. */
-    private static final int FOR_ONE_OF_SERVICE = 4;
+    private static final int MIN_WORKERS_PER_SERVICE_TASK = 4;
 
     /** At least one in this many sampled container instances must be eligible, or else all are searched. */
-    private static final int SUITABLE = 4;
+    private static final int MAX_WORKERS_PER_MATCH = 4;
 
     /** Null if all container instances of the cluster should be searched. */
     static @Nullable Sample of(ClusterState state, Demand demand) {
         Cluster cluster = state.clusters().get(demand.cluster());
         int all = cluster == null ? 0 : cluster.instances();
-        int size = LEAST + FOR_EACH_TASK * demand.count();
+        int size = MIN_SIZE + EXTRA_WORKERS_PER_TASK * demand.count();
         if (size > all / 2) {
             return null;
         }
         ServiceKey service = ServiceKey.ofGroup(demand.cluster(), demand.group());
         List<Task> alive = service == null ? List.of() : state.aliveOf(service).toList();
-        return alive.size() + demand.count() > all / FOR_ONE_OF_SERVICE ? null : new Sample(alive, size, all);
+        return alive.size() + demand.count() > all / MIN_WORKERS_PER_SERVICE_TASK ? null : new Sample(alive, size, all);
     }
 
     /** A plan that is as good as one that knows all container instances; null if there may be a better one. */
@@ -63,7 +63,7 @@ record Sample(List<Task> alive, int size, int all) {
             state.eachWorkerOf(
                     demand.cluster(), choice, worker -> search.add(worker, hosts.getOrDefault(worker.id(), 0)));
         }
-        if (search.found() < size / SUITABLE) {
+        if (search.found() < size / MAX_WORKERS_PER_MATCH) {
             return null;
         }
         Plan plan = search.choose();

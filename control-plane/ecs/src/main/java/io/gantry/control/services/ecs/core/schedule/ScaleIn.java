@@ -26,7 +26,7 @@ public final class ScaleIn {
     private final RandomGenerator random;
 
     /** How many tasks of the group each container instance still has. */
-    private final Map<WorkerId, Integer> standing = new TreeMap<>();
+    private final Map<WorkerId, Integer> countByWorker = new TreeMap<>();
 
     private final List<Task> order = new ArrayList<>();
 
@@ -58,32 +58,32 @@ public final class ScaleIn {
             return List.of();
         }
         var scaleIn = new ScaleIn(state, Criterion.of(strategies, avoid), random);
-        counted.forEach(task -> scaleIn.standing.merge(task.worker(), 1, Integer::sum));
+        counted.forEach(task -> scaleIn.countByWorker.merge(task.worker(), 1, Integer::sum));
         Map<Task, List<Task>> classes = new TreeMap<>(urgency);
         offered.forEach(task ->
                 classes.computeIfAbsent(task, first -> new ArrayList<>()).add(task));
-        classes.values().forEach(scaleIn::giveUp);
+        classes.values().forEach(scaleIn::addToOrder);
         return scaleIn.order;
     }
 
     /** Tasks that are equally urgent; the newest of a container instance first. */
-    private void giveUp(List<Task> offered) {
+    private void addToOrder(List<Task> offered) {
         Map<WorkerId, Deque<Task>> byWorker = new TreeMap<>();
         offered.stream()
                 .sorted(Comparator.comparing(Task::id).reversed())
                 .forEach(task -> byWorker.computeIfAbsent(task.worker(), id -> new ArrayDeque<>())
                         .add(task));
-        var ranking = Ranking.forGivingUp(criteria, random);
-        standing.forEach((id, count) -> ranking.count(worker(id), count));
-        byWorker.forEach((id, tasks) -> ranking.add(new Candidate(worker(id), standing.getOrDefault(id, 0))));
+        var ranking = Ranking.forScaleIn(criteria, random);
+        countByWorker.forEach((id, count) -> ranking.count(worker(id), count));
+        byWorker.forEach((id, tasks) -> ranking.add(new Candidate(worker(id), countByWorker.getOrDefault(id, 0))));
         for (Candidate next = ranking.poll(); next != null; next = ranking.poll()) {
             WorkerId id = next.worker().id();
             Deque<Task> tasks = Check.present(byWorker.get(id), id);
             Task task = tasks.removeFirst();
             order.add(task);
-            standing.merge(id, -1, Integer::sum);
+            countByWorker.merge(id, -1, Integer::sum);
             ranking.count(next.worker(), -1);
-            next.give(task.footprint());
+            next.release(task.footprint());
             if (!tasks.isEmpty()) {
                 ranking.add(next);
             }

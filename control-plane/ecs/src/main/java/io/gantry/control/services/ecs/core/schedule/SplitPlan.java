@@ -53,7 +53,7 @@ public record SplitPlan(
             Plan plan = Planner.plan(state, part, random);
             places.addAll(places(plan, share.getKey()));
             refusals.addAll(plan.refusals());
-            var rest = new Rest(state, demand, share.getKey(), plan, random);
+            var rest = new Fallback(state, demand, share.getKey(), plan, random);
             places.addAll(rest.places);
             refusals.addAll(rest.refusals);
             unplaced += rest.left;
@@ -68,12 +68,12 @@ public record SplitPlan(
     }
 
     /** Places the tasks that one provider has no room for on the fallback providers. */
-    private static final class Rest {
+    private static final class Fallback {
         private final List<Place> places = new ArrayList<>();
         private final List<Refusal> refusals = new ArrayList<>();
         private int left;
 
-        Rest(ClusterState state, Demand demand, String provider, Plan own, RandomGenerator random) {
+        Fallback(ClusterState state, Demand demand, String provider, Plan own, RandomGenerator random) {
             left = own.unplaced();
             for (String other : others(state, demand, provider)) {
                 if (left == 0) {

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 /** Defines which attributes of a container instance users may set, and keeps them when it registers again. */
 public final class CustomAttributes {
     /** As many as ECS lets a container instance have. */
-    public static final int MOST = 10;
+    public static final int MAX_COUNT = 10;
 
-    private static final String OURS = "gantry.capability.";
+    private static final String CAPABILITY_PREFIX = "gantry.capability.";
     private static final String CAPACITY = "gantry.capacity-";
 
     private static final Set<String> SET_BY_GROUP =
@@ -35,7 +35,7 @@ public final class CustomAttributes {
     static Map<String, String> kept(Map<String, String> before, Map<String, String> now) {
         var all = new TreeMap<String, String>();
         // Workers of ours say everything each time; with Amazon's agent users say it once.
-        boolean saysAll = now.keySet().stream().anyMatch(name -> name.startsWith(OURS));
+        boolean saysAll = now.keySet().stream().anyMatch(name -> name.startsWith(CAPABILITY_PREFIX));
         before.forEach((name, value) -> {
             if (isCustom(name) || (!saysAll && name.startsWith(CAPACITY))) {
                 all.put(name, value);

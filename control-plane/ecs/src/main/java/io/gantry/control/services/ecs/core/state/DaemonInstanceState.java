@@ -25,7 +25,7 @@ public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, l
     }
 
     /** The state of an instance without a row. */
-    public static DaemonInstanceState quiet(Key key) {
+    public static DaemonInstanceState empty(Key key) {
         return new DaemonInstanceState(key, 0, 0, 0);
     }
 
@@ -53,7 +53,7 @@ public record DaemonInstanceState(Key key, long heldSinceMillis, int failures, l
     }
 
     /** The same with its failures and backoff reset. */
-    public DaemonInstanceState forgiven() {
+    public DaemonInstanceState withoutFailures() {
         return new DaemonInstanceState(key, heldSinceMillis, 0, 0);
     }
 }

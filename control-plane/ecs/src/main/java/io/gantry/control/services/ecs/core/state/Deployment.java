@@ -200,7 +200,7 @@ public record Deployment(
     }
 
     /** Resets the launch backoff, as a task has reached RUNNING. */
-    public Deployment succeeding() {
+    public Deployment withBackoffReset() {
         return failing(new Failures(0, 0, failures.counted()));
     }
 
@@ -210,7 +210,7 @@ public record Deployment(
     }
 
     /** Resets the circuit-breaker count, as a task has become healthy. */
-    public Deployment proving() {
+    public Deployment withBreakerReset() {
         return failing(new Failures(failures.inARow(), failures.notBeforeMillis(), 0));
     }
 

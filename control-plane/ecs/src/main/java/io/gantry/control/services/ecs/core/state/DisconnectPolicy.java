@@ -24,11 +24,11 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
     public static final long NEVER = -1;
 
     /** Anything shorter would leave no time for a lease to be renewed, and for an end to be made. */
-    public static final long SHORTEST_MILLIS = 10_000;
+    public static final long MIN_DELAY_MILLIS = 10_000;
 
-    public static final long LONGEST_MILLIS = 24L * 60 * 60 * 1000;
+    public static final long MAX_DELAY_MILLIS = 24L * 60 * 60 * 1000;
 
-    private static final long LEAST_MARGIN_MILLIS = 3_500;
+    private static final long MIN_MARGIN_MILLIS = 3_500;
     private static final Pattern FORM = Pattern.compile("([0-9]{1,6})(s|m|h)");
 
     public DisconnectPolicy(long afterMillis, boolean kept) {
@@ -45,7 +45,7 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
      * clocks that do not run alike and for the end of the containers.
      */
     public long leaseMillis() {
-        return afterMillis - Math.max(LEAST_MARGIN_MILLIS, afterMillis / 10);
+        return afterMillis - Math.max(MIN_MARGIN_MILLIS, afterMillis / 10);
     }
 
     /** Milliseconds or {@link #NEVER}; null unless it is never, or from 10s to 24h. */
@@ -63,7 +63,7 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
             case "m" -> number * 60_000;
             default -> number * 3_600_000;
         };
-        return millis < SHORTEST_MILLIS || millis > LONGEST_MILLIS ? null : millis;
+        return millis < MIN_DELAY_MILLIS || millis > MAX_DELAY_MILLIS ? null : millis;
     }
 
     /** What holds for a cluster: its tag, or else the policy; milliseconds or {@link #NEVER}. */

@@ -16,7 +16,7 @@ public record Drain(
         long beganAtMillis, long deadlineAtMillis, @Nullable Rate pace, int tasks) {
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(s|m|h)");
-    private static final long LONGEST_MILLIS = 168L * 60 * 60 * 1000;
+    private static final long MAX_DEADLINE_MILLIS = 168L * 60 * 60 * 1000;
 
     /** The milliseconds of a time such as 10m; null unless it is from 1s to 168h. */
     public static @Nullable Long parseDeadline(String text) {
@@ -30,7 +30,7 @@ public record Drain(
             default -> 3_600_000;
         };
         long millis = Long.parseLong(form.group(1)) * unit;
-        return millis < 1_000 || millis > LONGEST_MILLIS ? null : millis;
+        return millis < 1_000 || millis > MAX_DEADLINE_MILLIS ? null : millis;
     }
 
     /** How many tasks of services are not to be moved yet. */

@@ -182,21 +182,21 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
     }
 
     /** Validates a user's tag; returns the error message, or null if it is valid. */
-    public static @Nullable String complaint(Tag tag, Place place) {
+    public static @Nullable String validate(Tag tag, Place place) {
         String key = tag.key();
         if (!key.toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
             return null;
         }
         GantryTag known =
                 ALL.stream().filter(each -> each.key.equals(key)).findFirst().orElse(null);
-        if (JobTags.TOLD.contains(key)) {
+        if (JobTags.SYSTEM_KEYS.contains(key)) {
             return "The tag %s is set by Gantry on tasks that it runs again; it cannot be given.".formatted(key);
         }
         if (known == null) {
             return "The tag '%s' is unknown. Tags that begin with '%s' are %s.".formatted(key, PREFIX, keys());
         }
         if (!known.places.contains(place)) {
-            return JobTags.ASKED.contains(key)
+            return JobTags.USER_KEYS.contains(key)
                     ? "The tag %s is only for RunTask: a %s cannot act on it.".formatted(key, place.text())
                     : "The tag %s has no meaning on a %s.".formatted(key, place.text());
         }

@@ -15,12 +15,12 @@ public record Groups(Map<String, Integer> wanted, int running) {
     public static final Groups NONE = new Groups(Map.of(), 0);
 
     public Groups {
-        wanted = Tally.of(wanted);
+        wanted = NameCounts.of(wanted);
     }
 
     /** How many tasks of a group there are. */
     public int of(String group) {
-        return tally().count(group);
+        return nameCounts().count(group);
     }
 
     /** With one more task of a group, which has not reached RUNNING. */
@@ -36,11 +36,11 @@ public record Groups(Map<String, Integer> wanted, int running) {
     }
 
     private Groups with(String group, int more, int run) {
-        return new Groups(tally().plus(group, more), running + run);
+        return new Groups(nameCounts().plus(group, more), running + run);
     }
 
-    private Tally tally() {
-        return (Tally) wanted;
+    private NameCounts nameCounts() {
+        return (NameCounts) wanted;
     }
 
     private static int counts(Task task) {

@@ -33,15 +33,15 @@ public record JobTags(
     public static final String ATTEMPT = "gantry:attempt";
 
     /** The tags that users may set. */
-    public static final Set<String> ASKED = Set.of(WAIT, TIMEOUT, RETRIES, QUEUE);
+    public static final Set<String> USER_KEYS = Set.of(WAIT, TIMEOUT, RETRIES, QUEUE);
 
     /** The tags that only Gantry sets. */
-    public static final Set<String> TOLD = Set.of(RETRY_OF, ATTEMPT);
+    public static final Set<String> SYSTEM_KEYS = Set.of(RETRY_OF, ATTEMPT);
 
     private static final long SECOND = 1_000;
     private static final long DAY = 24 * 60 * 60 * SECOND;
-    private static final int MOST_RETRIES = 10;
-    private static final int MOST_AT_ONCE = 10_000;
+    private static final int MAX_RETRIES = 10;
+    private static final int MAX_CONCURRENCY = 10_000;
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(s|m|h|d)");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,2}");
     private static final Pattern QUEUE_FORM = Pattern.compile("([A-Za-z0-9_-]{1,64})(?::([0-9]{1,5}))?");
@@ -117,7 +117,7 @@ public record JobTags(
     /** The tags of the task that is run in the place of one that failed. */
     static List<Tag> again(List<Tag> tags, String failed, int attempt) {
         var next = new ArrayList<Tag>();
-        tags.stream().filter(tag -> !TOLD.contains(tag.key())).forEach(next::add);
+        tags.stream().filter(tag -> !SYSTEM_KEYS.contains(tag.key())).forEach(next::add);
         next.add(Tag.builder().key(RETRY_OF).value(failed).build());
         next.add(Tag.builder().key(ATTEMPT).value(Integer.toString(attempt)).build());
         return next;
@@ -126,13 +126,13 @@ public record JobTags(
     /** Other tags, with those of ours that there were. */
     static List<Tag> keeping(List<Tag> before, List<Tag> after) {
         var next = new ArrayList<Tag>();
-        before.stream().filter(JobTags::isOurs).forEach(next::add);
-        after.stream().filter(tag -> !isOurs(tag)).forEach(next::add);
+        before.stream().filter(JobTags::isJobTag).forEach(next::add);
+        after.stream().filter(tag -> !isJobTag(tag)).forEach(next::add);
         return next;
     }
 
-    private static boolean isOurs(Tag tag) {
-        return ASKED.contains(tag.key()) || TOLD.contains(tag.key());
+    private static boolean isJobTag(Tag tag) {
+        return USER_KEYS.contains(tag.key()) || SYSTEM_KEYS.contains(tag.key());
     }
 
     private static long duration(String text, long maxMillis) {
@@ -153,7 +153,7 @@ public record JobTags(
     /** A valid number, else -1. */
     private static int retries(String text) {
         int number = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : -1;
-        return number > MOST_RETRIES ? -1 : number;
+        return number > MAX_RETRIES ? -1 : number;
     }
 
     private static @Nullable Queue queue(String text) {
@@ -162,6 +162,6 @@ public record JobTags(
             return null;
         }
         int concurrency = form.group(2) == null ? 1 : Integer.parseInt(form.group(2));
-        return concurrency < 1 || concurrency > MOST_AT_ONCE ? null : new Queue(form.group(1), concurrency);
+        return concurrency < 1 || concurrency > MAX_CONCURRENCY ? null : new Queue(form.group(1), concurrency);
     }
 }

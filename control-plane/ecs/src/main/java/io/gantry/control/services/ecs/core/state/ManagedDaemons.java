@@ -13,7 +13,7 @@ public record ManagedDaemons(
         SortedTable<ServiceKey, ManagedDaemon> daemons,
         SortedTable<ManagedRevision.Key, ManagedRevision> revisions,
         SortedTable<ManagedDeployment.Key, ManagedDeployment> deployments,
-        SortedTable<DaemonInstanceState.Key, DaemonInstanceState> posts) {
+        SortedTable<DaemonInstanceState.Key, DaemonInstanceState> instanceStates) {
     /** The daemons of a state or transaction. */
     public static ManagedDaemons of(View view) {
         return new ManagedDaemons(
@@ -40,8 +40,9 @@ public record ManagedDaemons(
     }
 
     /** The instance states of a daemon, in the order of the container instances' ids. */
-    public Stream<DaemonInstanceState> postsOf(ServiceKey daemon) {
-        return posts.streamFrom(new DaemonInstanceState.Key(daemon, new WorkerId(0, 0)))
+    public Stream<DaemonInstanceState> instanceStatesOf(ServiceKey daemon) {
+        return instanceStates
+                .streamFrom(new DaemonInstanceState.Key(daemon, new WorkerId(0, 0)))
                 .takeWhile(entry -> entry.getKey().daemon().equals(daemon))
                 .map(Map.Entry::getValue);
     }
@@ -69,7 +70,7 @@ public record ManagedDaemons(
     /** Whether a container instance drains for the sake of one of its daemons, and not to lose them. */
     public boolean isHeld(String cluster, WorkerId worker) {
         return daemonsOf(cluster)
-                .map(daemon -> posts.get(new DaemonInstanceState.Key(daemon.key(), worker)))
+                .map(daemon -> instanceStates.get(new DaemonInstanceState.Key(daemon.key(), worker)))
                 .anyMatch(instanceState -> instanceState != null && instanceState.held());
     }
 }

@@ -27,7 +27,7 @@ public record ManagedDeployment(
         Breaker breaker,
         @Nullable Rollback rollback) {
     /** The default percentage of container instances that drain at once; ECS documents none. */
-    public static final double DRAIN_PERCENT = 25.0;
+    public static final double DEFAULT_DRAIN_PERCENT = 25.0;
 
     private static final long MINUTE_MILLIS = 60_000;
 
@@ -128,7 +128,7 @@ public record ManagedDeployment(
     /** How many of so many container instances may drain at once. */
     public static int batch(DaemonDeploymentConfiguration configuration, int instances) {
         Double percent = configuration.drainPercent();
-        double share = (percent == null ? DRAIN_PERCENT : percent) / 100;
+        double share = (percent == null ? DEFAULT_DRAIN_PERCENT : percent) / 100;
         return Math.max(1, (int) (instances * share));
     }
 
@@ -138,7 +138,7 @@ public record ManagedDeployment(
     }
 
     /** The same with another circuit-breaker threshold. */
-    public ManagedDeployment tolerating(int threshold) {
+    public ManagedDeployment withThreshold(int threshold) {
         return with(new Breaker(breaker.failures, threshold, breaker.triggered), rollback);
     }
 
@@ -156,7 +156,7 @@ public record ManagedDeployment(
     }
 
     /** The same with the reason why it is blocked, or with none. */
-    public ManagedDeployment noting(@Nullable String note) {
+    public ManagedDeployment withReason(@Nullable String note) {
         return with(status, note, times);
     }
 

@@ -10,20 +10,20 @@ import software.amazon.awssdk.services.ecs.model.Tag;
  * is the fallback.
  */
 public final class Priority {
-    public static final int USUAL = 50;
-    private static final int MOST = 100;
+    public static final int DEFAULT_PRIORITY = 50;
+    private static final int MAX_PRIORITY = 100;
 
     private Priority() {}
 
     static @Nullable Integer parse(String text) {
-        return TagValues.number(text, 0, MOST);
+        return TagValues.number(text, 0, MAX_PRIORITY);
     }
 
     /** That of whatever has these tags. */
     public static int of(List<Tag> tags, @Nullable Cluster cluster) {
         String text = GantryTag.PRIORITY.in(tags, cluster);
         Integer given = text == null ? null : parse(text);
-        return given == null ? USUAL : given;
+        return given == null ? DEFAULT_PRIORITY : given;
     }
 
     public static int of(ClusterState state, Service service) {

@@ -9,8 +9,8 @@ public record Rate(int count, long perMillis) {
     /** Describes the syntax in error messages. */
     public static final String FORM = "a number from 1 to 1000 and a time from 1s to 24h such as 1/30s, 2/10m or 20/1h";
 
-    private static final int MOST = 1_000;
-    private static final long LONGEST_MILLIS = 24L * 60 * 60 * 1000;
+    private static final int MAX_COUNT = 1_000;
+    private static final long MAX_PERIOD_MILLIS = 24L * 60 * 60 * 1000;
     private static final Pattern PATTERN = Pattern.compile("([0-9]{1,4})/([0-9]{1,5})(s|m|h)");
 
     /** Reads {@code 2/10m}; null for what is not of that form. */
@@ -26,7 +26,7 @@ public record Rate(int count, long perMillis) {
             default -> 3_600_000;
         };
         long period = Long.parseLong(form.group(2)) * unit;
-        boolean valid = count >= 1 && count <= MOST && period >= 1_000 && period <= LONGEST_MILLIS;
+        boolean valid = count >= 1 && count <= MAX_COUNT && period >= 1_000 && period <= MAX_PERIOD_MILLIS;
         return valid ? new Rate(count, period) : null;
     }
 

@@ -93,7 +93,7 @@ public record Service(
     public static final int MAX_EVENTS = 100;
 
     /** An event is not repeated for so long. */
-    private static final long QUIET_MILLIS = 6L * 60 * 60 * 1000;
+    private static final long EVENT_REPEAT_MILLIS = 6L * 60 * 60 * 1000;
 
     private static final int DEFAULT_MINIMUM_HEALTHY_PERCENT = 100;
     private static final int DEFAULT_MAXIMUM_PERCENT = 200;
@@ -335,14 +335,14 @@ public record Service(
     }
 
     /** Whether a recent event has the same message, so that it need not be written again. */
-    public boolean hasSaid(String sentence, long nowMillis) {
+    public boolean hasRecentEvent(String sentence, long nowMillis) {
         String message = message(sentence);
         return events().stream()
-                .anyMatch(
-                        event -> event.message().equals(message) && event.createdAtMillis() + QUIET_MILLIS > nowMillis);
+                .anyMatch(event ->
+                        event.message().equals(message) && event.createdAtMillis() + EVENT_REPEAT_MILLIS > nowMillis);
     }
 
-    public Service saying(Event event) {
+    public Service withEvent(Event event) {
         var all = new ArrayList<Event>();
         all.add(event);
         all.addAll(events().subList(0, Math.min(events().size(), MAX_EVENTS - 1)));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the numbers and name lists in tag values. */
 final class TagValues {
     private static final Pattern WHOLE = Pattern.compile("[0-9]{1,9}");
-    private static final int MOST_NAMES = 20;
+    private static final int MAX_NAMES = 20;
 
     private TagValues() {}
 
@@ -29,7 +29,7 @@ final class TagValues {
     /** Different names of a form, joined by {@code +}; null for anything else. */
     static @Nullable List<String> names(String text, Pattern form) {
         List<String> names = parts(text);
-        boolean valid = names.size() <= MOST_NAMES
+        boolean valid = names.size() <= MAX_NAMES
                 && names.stream().allMatch(name -> form.matcher(name).matches())
                 && new HashSet<>(names).size() == names.size();
         return valid ? names : null;

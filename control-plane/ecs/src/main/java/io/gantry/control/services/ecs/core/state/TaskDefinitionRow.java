@@ -17,7 +17,7 @@ public record TaskDefinitionRow(TaskDefinitionKey key, TaskDefinition definition
     }
 
     /** Whether its deletion was requested and is not complete yet. */
-    public boolean goes() {
+    public boolean deleteInProgress() {
         return definition.status() == TaskDefinitionStatus.DELETE_IN_PROGRESS;
     }
 

@@ -27,7 +27,7 @@ public record TaskSet(
         long stabilityAtMillis) {
 
     /** How many a service can have. */
-    public static final int MOST = 5;
+    public static final int MAX_PER_SERVICE = 5;
 
     private static final double IMPRECISION = 1e-9;
 

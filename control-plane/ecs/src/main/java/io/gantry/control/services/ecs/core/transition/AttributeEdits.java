@@ -29,7 +29,7 @@ final class AttributeEdits {
         if (refused != null) {
             return refused;
         }
-        if (changed.values().stream().anyMatch(all -> CustomAttributes.count(all) > CustomAttributes.MOST)) {
+        if (changed.values().stream().anyMatch(all -> CustomAttributes.count(all) > CustomAttributes.MAX_COUNT)) {
             return Transaction.refused(
                     Cause.ATTRIBUTE_LIMIT, "A container instance can have at most 10 custom attributes.");
         }

@@ -45,9 +45,9 @@ final class DaemonEdits {
     }
 
     /** Reconciles all daemons of a cluster, after its container instances have changed. */
-    void lookAll(String cluster) {
+    void reconcileAll(String cluster) {
         edit.before.daemonsOf(cluster).map(Service::key).forEach(edit::touch);
-        edit.managed().lookAll(cluster);
+        edit.managed().reconcileAll(cluster);
     }
 
     private Set<WorkerId> wanted(Service service) {
@@ -77,9 +77,9 @@ final class DaemonEdits {
         ServiceKey key = plan.service();
         Set<WorkerId> wanted = wanted(edit.service(key));
         count(edit.service(key), wanted.size());
-        List<Task> stopped = judgeStops(plan, serviceTasks, wanted);
+        List<Task> stopped = validateStops(plan, serviceTasks, wanted);
         var refused = new ArrayList<TaskId>();
-        List<TaskId> started = judgeStarts(plan, serviceTasks, wanted, refused);
+        List<TaskId> started = validateAndStart(plan, serviceTasks, wanted, refused);
         stopped.forEach(stop);
         serviceTasks.lost().forEach(new LossEdits(edit)::giveUp);
         events.planned(serviceTasks, started, stopped, plan);
@@ -87,7 +87,7 @@ final class DaemonEdits {
         return new EcsReply.Started(started, refused);
     }
 
-    private List<Task> judgeStops(CommitPlan plan, ServiceTasks serviceTasks, Set<WorkerId> wanted) {
+    private List<Task> validateStops(CommitPlan plan, ServiceTasks serviceTasks, Set<WorkerId> wanted) {
         var stops = new DaemonStops(serviceTasks, wanted::contains, Daemons.busy(edit.before));
         return plan.stops().stream()
                 .flatMap(id -> Stream.ofNullable(edit.taskRows().get(id)))
@@ -98,7 +98,7 @@ final class DaemonEdits {
     }
 
     /** One task on each container instance, also while an earlier one is still about to stop there. */
-    private List<TaskId> judgeStarts(
+    private List<TaskId> validateAndStart(
             CommitPlan plan, ServiceTasks serviceTasks, Set<WorkerId> wanted, List<TaskId> refused) {
         Service service = edit.service(plan.service());
         var free = new HashSet<>(wanted);

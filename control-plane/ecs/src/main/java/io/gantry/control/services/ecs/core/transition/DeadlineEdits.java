@@ -25,7 +25,7 @@ final class DeadlineEdits {
 
     void pass(EcsDeadline kind, String subject) {
         switch (kind) {
-            case LOOK_AT_SERVICE -> edit.services().look(ServiceKey.parse(subject));
+            case LOOK_AT_SERVICE -> edit.services().reconcile(ServiceKey.parse(subject));
             case FORGET_TASK -> {
                 edit.tasks().forget(TaskId.parse(subject));
                 edit.jobs().forget(TaskId.parse(subject));
@@ -43,10 +43,10 @@ final class DeadlineEdits {
             case FORGET_TASK_DEFINITION -> definitions.forget(TaskDefinitionKey.parse(subject));
             case FORGET_WORKER -> edit.workers().forget(WorkerId.parse(subject));
             case FORGET_CAPACITY_PROVIDER -> edit.capacity().forget(subject);
-            case LOOK_AT_ZONES -> edit.fleet().lookAtZones(subject);
+            case LOOK_AT_ZONES -> edit.fleet().reconcileBalance(subject);
             case INTERRUPT_WORKER -> edit.interruptions().end(WorkerId.parse(subject));
             case END_DRAIN -> edit.drains().end(WorkerId.parse(subject));
-            case LOOK_AT_DRAIN -> edit.drains().look(WorkerId.parse(subject));
+            case LOOK_AT_DRAIN -> edit.drains().reconcile(WorkerId.parse(subject));
             case FORGET_TOKEN -> new CallEdits(edit).expire(Token.parse(subject));
             case FORGET_SERVICE_DEPLOYMENT -> {
                 var key = ServiceDeployment.Key.parse(subject);
@@ -55,7 +55,7 @@ final class DeadlineEdits {
             }
             case END_WAIT -> edit.jobs().expire(TaskId.parse(subject));
             case END_RUN -> edit.jobs().timeOut(TaskId.parse(subject));
-            case LOOK_AT_JOB -> edit.jobs().look(TaskId.parse(subject));
+            case LOOK_AT_JOB -> edit.jobs().reconcile(TaskId.parse(subject));
             case FORGET_DAEMON_DEPLOYMENT -> edit.managed().forget(ManagedDeployment.Key.parse(subject));
 
             case END_DEREGISTRATION -> new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));

@@ -34,18 +34,18 @@ final class DeletedDefinitions {
     }
 
     /** At the end of the next whole minute, so that clients see a revision that goes. */
-    void lookLater(TaskDefinitionKey key) {
+    void scheduleCheck(TaskDefinitionKey key) {
         long minute = Math.floorDiv(edit.nowMillis, MINUTE_MILLIS) + 2;
         edit.due(minute * MINUTE_MILLIS - edit.nowMillis, EcsDeadline.FORGET_TASK_DEFINITION, key);
     }
 
     void forget(TaskDefinitionKey key) {
         TaskDefinitionRow row = edit.taskDefinitionRows().get(key);
-        if (row == null || !row.goes()) {
+        if (row == null || !row.deleteInProgress()) {
             return;
         }
         if (needed().contains(key)) {
-            lookLater(key);
+            scheduleCheck(key);
         } else {
             edit.taskDefinitionRows().remove(key);
         }

@@ -38,11 +38,11 @@ final class DrainEdits {
         if (deadline != 0) {
             edit.due(deadline, EcsDeadline.END_DRAIN, worker.id());
         }
-        lookAgain(worker.id(), how);
+        scheduleNextBatch(worker.id(), how);
         return Transaction.done();
     }
 
-    private void lookAgain(WorkerId worker, Drain drain) {
+    private void scheduleNextBatch(WorkerId worker, Drain drain) {
         if (drain.waiting(edit.nowMillis) > 0) {
             long at = drain.nextTurnMillis(edit.nowMillis);
             edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_DRAIN, worker);
@@ -50,7 +50,7 @@ final class DrainEdits {
     }
 
     /** Reconciles the services of a draining container instance, as more of its tasks may move. */
-    void look(WorkerId id) {
+    void reconcile(WorkerId id) {
         Worker worker = edit.workerRows().get(id);
         Drain drain = worker == null ? null : worker.drain();
         if (drain == null) {
@@ -61,7 +61,7 @@ final class DrainEdits {
                 edit.touch(service);
             }
         });
-        lookAgain(id, drain);
+        scheduleNextBatch(id, drain);
     }
 
     /** Nothing happens if the container instance was made ACTIVE again, or has more time by now. */

@@ -28,9 +28,9 @@ final class EvictionEdits {
     private static final String CODE = "ServiceSchedulerInitiated";
 
     /** Room is kept for so much longer than its tasks may take to stop. */
-    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long CLAIM_MARGIN_MILLIS = 60_000;
 
-    private static final int STOP_SECONDS = 30;
+    private static final int DEFAULT_STOP_SECONDS = 30;
 
     private final Transaction edit;
 
@@ -46,7 +46,7 @@ final class EvictionEdits {
         int priority = Priority.of(make.launch().tags(), edit.clusterRows().get(make.cluster()));
         int wanted = make.count()
                 - Claims.of(edit.before, make.cluster(), make.launch().group());
-        judge(make.cluster(), make.launch(), priority, make.evictions(), wanted);
+        validateAndEvict(make.cluster(), make.launch(), priority, make.evictions(), wanted);
         return Transaction.done();
     }
 
@@ -56,11 +56,12 @@ final class EvictionEdits {
      * @param maxEvictions how many tasks may have room made for them
      * @return the tasks that stop
      */
-    List<TaskId> judge(String cluster, Launch launch, int priority, List<Eviction> evictions, int maxEvictions) {
+    List<TaskId> validateAndEvict(
+            String cluster, Launch launch, int priority, List<Eviction> evictions, int maxEvictions) {
         var stopped = new ArrayList<TaskId>();
         int made = 0;
         for (Eviction eviction : evictions) {
-            if (made >= Math.min(maxEvictions, Preemption.MOST_AT_ONCE)) {
+            if (made >= Math.min(maxEvictions, Preemption.MAX_EVICTIONS)) {
                 break;
             }
             List<Task> victims = victims(cluster, launch, priority, eviction);
@@ -116,8 +117,8 @@ final class EvictionEdits {
         Worker worker = edit.worker(id);
         var claims = new ArrayList<>(worker.claims());
         claims.removeIf(claim -> claim.untilMillis() <= edit.nowMillis);
-        claims.add(
-                new Claim(launch.group(), launch.footprint(), priority, edit.nowMillis + PATIENCE_MILLIS + stopMillis));
+        claims.add(new Claim(
+                launch.group(), launch.footprint(), priority, edit.nowMillis + CLAIM_MARGIN_MILLIS + stopMillis));
         edit.workerRows().put(id, worker.claimed(claims));
     }
 
@@ -127,7 +128,7 @@ final class EvictionEdits {
             return 0;
         }
         int seconds = row.definition().containerDefinitions().stream()
-                .mapToInt(each -> Objects.requireNonNullElse(each.stopTimeout(), STOP_SECONDS))
+                .mapToInt(each -> Objects.requireNonNullElse(each.stopTimeout(), DEFAULT_STOP_SECONDS))
                 .max()
                 .orElse(0);
         return 1_000L * seconds;

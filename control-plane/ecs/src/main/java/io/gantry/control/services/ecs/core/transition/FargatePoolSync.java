@@ -139,7 +139,7 @@ final class FargatePoolSync {
             return;
         }
         if (proxy.connected() && proxy.session() != known.session()) {
-            new LossEdits(edit).found(id);
+            new LossEdits(edit).recover(id);
         }
         if (proxy.status() != known.status() || !Objects.equals(proxy.drain(), known.drain())) {
             edit.workers().moved(proxy);
@@ -147,7 +147,7 @@ final class FargatePoolSync {
             if (drain != null && drain.deadlineAtMillis() != 0) {
                 edit.tx.schedule(drain.deadlineAtMillis(), EcsDeadline.END_DRAIN, id.toString());
             }
-            edit.drains().look(id);
+            edit.drains().reconcile(id);
         }
         if (proxy.impaired() != known.impaired()) {
             new ImpairmentEdits(edit).changed(proxy);

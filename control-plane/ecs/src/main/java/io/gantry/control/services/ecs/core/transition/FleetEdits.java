@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
 /** Triggers the reconciliation of services when the container instances of their cluster change. */
 final class FleetEdits {
     /** Container instances that join together, such as those of a zone, cause one reconciliation. */
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long DEBOUNCE_MILLIS = 10_000;
 
     private final Transaction edit;
 
@@ -20,25 +20,25 @@ final class FleetEdits {
 
     /** A container instance has come or changed, or may be used again. */
     void changed(Worker worker) {
-        new DaemonEdits(edit).lookAll(worker.cluster());
-        long at = Math.ceilDiv(edit.nowMillis + 1, PATIENCE_MILLIS) * PATIENCE_MILLIS;
+        new DaemonEdits(edit).reconcileAll(worker.cluster());
+        long at = Math.ceilDiv(edit.nowMillis + 1, DEBOUNCE_MILLIS) * DEBOUNCE_MILLIS;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_ZONES, worker.cluster());
     }
 
     /** A container instance is not to be used, or not any more. */
     void left(Worker worker) {
-        new DaemonEdits(edit).lookAll(worker.cluster());
+        new DaemonEdits(edit).reconcileAll(worker.cluster());
     }
 
     /** A task has stopped: on a draining container instance its daemons may be the only ones left. */
-    void relieved(Worker worker) {
+    void taskStopped(Worker worker) {
         if (worker.status() == Worker.Status.DRAINING) {
-            new DaemonEdits(edit).lookAll(worker.cluster());
+            new DaemonEdits(edit).reconcileAll(worker.cluster());
         }
     }
 
     /** Reconciles the services that are balanced over zones or container instances. */
-    void lookAtZones(String cluster) {
+    void reconcileBalance(String cluster) {
         Cluster row = edit.clusterRows().get(cluster);
         edit.before
                 .servicesOf(cluster)

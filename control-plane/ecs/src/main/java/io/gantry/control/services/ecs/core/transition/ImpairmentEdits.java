@@ -63,7 +63,7 @@ final class ImpairmentEdits {
         Worker worker = edit.workerRows().get(task.worker());
         ServiceKey service = task.service();
         if (service != null && worker != null && worker.impaired()) {
-            edit.services().lookAgain(service, ServiceTasks.OVERDUE_STOP_MILLIS);
+            edit.services().reconcileLater(service, ServiceTasks.OVERDUE_STOP_MILLIS);
         }
     }
 

@@ -31,7 +31,7 @@ final class InterruptionEdits {
         }
         if (worker.interruptAtMillis() == 0) {
             long at = edit.nowMillis + interrupt.noticeMillis();
-            edit.managed().claimed(worker);
+            edit.managed().clearInstanceStates(worker);
             edit.putWorker(worker.interrupted(at));
             edit.workers().moved(worker);
             schedule(worker.id(), at);

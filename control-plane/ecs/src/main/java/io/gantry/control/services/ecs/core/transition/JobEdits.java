@@ -34,14 +34,14 @@ final class JobEdits {
      *
      * @see <a href="https://docs.aws.amazon.com/general/latest/gr/ecs-service.html">Quotas</a>
      */
-    static final int MOST_WAITING = 500;
+    static final int MAX_WAITING = 500;
 
     private final Transaction edit;
-    private final JobEnds ends;
+    private final JobCompletion completion;
 
     JobEdits(Transaction edit) {
         this.edit = edit;
-        this.ends = new JobEnds(edit);
+        this.completion = new JobCompletion(edit);
     }
 
     private Jobs jobs() {
@@ -88,7 +88,7 @@ final class JobEdits {
             return true;
         }
         boolean waits = terms.mayWait()
-                && jobs().waitingIn(run.cluster()).limit(MOST_WAITING).count() < MOST_WAITING;
+                && jobs().waitingIn(run.cluster()).limit(MAX_WAITING).count() < MAX_WAITING;
         if (waits) {
             begin(job);
         }
@@ -122,7 +122,7 @@ final class JobEdits {
             if (fits && job != null) {
                 count(job, Status.PENDING, Status.STOPPED);
                 store(job, job.placed());
-                lookAtQueue(job);
+                reconcileQueue(job);
             }
             (fits ? placed : refused).add(placing.task());
         }
@@ -198,14 +198,14 @@ final class JobEdits {
         if (!after.alive()) {
             remove(next);
             if (next.isToRunAgain()) {
-                begin(ends.again(next, after));
+                begin(completion.again(next, after));
             }
-            lookAtQueue(next);
+            reconcileQueue(next);
         }
     }
 
     /** A task that was held back may be placed. */
-    void look(TaskId id) {
+    void reconcile(TaskId id) {
         Job job = edit.jobRows().get(id);
         if (job != null && job.isDue(edit.nowMillis)) {
             edit.touchJob(id);
@@ -216,7 +216,7 @@ final class JobEdits {
     void expire(TaskId id) {
         Job job = edit.jobRows().get(id);
         if (job != null && job.isWaiting() && job.turn().isOver(edit.nowMillis)) {
-            end(job, StopCause.NOT_STARTED, ends.unplaced(job));
+            end(job, StopCause.NOT_STARTED, completion.unplaced(job));
         }
     }
 
@@ -228,14 +228,14 @@ final class JobEdits {
             return;
         }
         store(job, job.last());
-        edit.tasks().stop(task, JobEnds.TIMED_OUT, ends.timedOut(job));
+        edit.tasks().stop(task, JobCompletion.TIMED_OUT, completion.timedOut(job));
     }
 
     private void end(Job job, String code, String reason) {
         count(job, Status.PENDING, Status.STOPPED);
         store(job, job.stopped(code, reason, edit.nowMillis));
         edit.due(edit.policy().stoppedTaskRetentionMillis(), EcsDeadline.FORGET_TASK, job.id());
-        lookAtQueue(job);
+        reconcileQueue(job);
     }
 
     /** Removes all traces of a task that was never placed. */
@@ -247,7 +247,7 @@ final class JobEdits {
     }
 
     /** Marks the first due job of the same queue for planning. */
-    private void lookAtQueue(Job job) {
+    private void reconcileQueue(Job job) {
         JobTags.Queue queue = job.queue();
         Job next = queue == null ? null : jobs().nextOf(job.cluster(), queue.name(), edit.nowMillis);
         if (next != null) {

@@ -80,12 +80,12 @@ final class LaunchFailureEdits {
         for (OnWorker each : row.workers()) {
             boolean recent = task.times().createdAt() - each.lastAtMillis() <= MAX_EVIDENCE_AGE_MILLIS;
             if (recent || !row.confirmed()) {
-                blame(each.worker(), recent && !row.confirmed() ? each.count() : 1, each.lastError());
+                attributeToWorker(each.worker(), recent && !row.confirmed() ? each.count() : 1, each.lastError());
             }
         }
     }
 
-    private void blame(WorkerId id, int count, String error) {
+    private void attributeToWorker(WorkerId id, int count, String error) {
         Worker worker = edit.workerRows().get(id);
         if (worker != null && !worker.impaired()) {
             store(worker, FailedStarts.plus(worker.failedStarts(), count, error, edit.nowMillis));
@@ -103,7 +103,7 @@ final class LaunchFailureEdits {
         LaunchFailures row = known.plus(task, edit.nowMillis);
         if (repeated && !row.confirmed() && !worker.failing() && startedOnlyElsewhere(task)) {
             // Not stored in the row, from which a later start would charge it again.
-            blame(worker.id(), 1, LaunchFailures.errorOf(task));
+            attributeToWorker(worker.id(), 1, LaunchFailures.errorOf(task));
             return new Verdict(0, true);
         }
         int counted = row.confirmed() ? 1 : confirmedNow(row, task, worker, repeated);

@@ -76,7 +76,7 @@ final class LossEdits {
     }
 
     /** A worker is back before some of its tasks have been replaced: they go on. */
-    void found(WorkerId worker) {
+    void recover(WorkerId worker) {
         edit.before
                 .aliveOn(worker)
                 .filter(Task::lost)

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 /** Creates, updates and deletes managed daemons, and maintains their deployments and instance states. */
 final class ManagedEdits {
     private static final long KEPT_MILLIS = 90L * 24 * 60 * 60 * 1000;
-    private static final int PERCENT = 50;
-    private static final int LEAST = 3;
-    private static final int MOST = 200;
+    private static final int THRESHOLD_PERCENT = 50;
+    private static final int MIN_THRESHOLD = 3;
+    private static final int MAX_THRESHOLD = 200;
 
     private final Transaction edit;
 
@@ -61,7 +61,7 @@ final class ManagedEdits {
         ManagedRevision revision = revision(key, create.number(), create.spec());
         ManagedDeployment deployment = begin(revision, create.spec(), List.of());
         edit.managedDaemonRows().put(key, ManagedDaemon.created(revision, deployment, create.tags(), edit.nowMillis));
-        counted(key);
+        updateThreshold(key);
         Token token = create.token();
         if (token != null) {
             edit.remember(new TokenUse(token, create.fingerprint(), List.of()), Transaction.TOKEN_KEPT_MILLIS);
@@ -99,8 +99,8 @@ final class ManagedEdits {
         ManagedRevision revision = revision(known.key(), update.number(), update.spec());
         ManagedDeployment deployment = begin(revision, update.spec(), running(known.key()));
         edit.managedDaemonRows().put(known.key(), known.deploying(revision.key().number(), deployment, edit.nowMillis));
-        counted(known.key());
-        forgive(known.key());
+        updateThreshold(known.key());
+        resetFailures(known.key());
         edit.managedDefinitions().sweep();
         edit.touch(known.key());
         return Transaction.done();
@@ -185,7 +185,7 @@ final class ManagedEdits {
         var key =
                 ManagedDeployment.Key.of(revision.key().daemon(), revision.key().number());
         var deployment = ManagedDeployment.pending(
-                key, revision.key().number(), sources, spec.configuration(), LEAST, edit.nowMillis);
+                key, revision.key().number(), sources, spec.configuration(), MIN_THRESHOLD, edit.nowMillis);
         edit.daemonDeploymentRows().put(key, deployment);
         return deployment;
     }
@@ -194,7 +194,7 @@ final class ManagedEdits {
      * The failures that a deployment may have follow from its container instances, as those of services from their
      * desired count; ECS does not say how.
      */
-    private void counted(ServiceKey key) {
+    private void updateThreshold(ServiceKey key) {
         ManagedDaemon daemon = daemon(key);
         ManagedRevision revision = edit.daemonRevisionRows().get(new ManagedRevision.Key(key, daemon.target()));
         TaskDefinitionRow definition =
@@ -207,9 +207,9 @@ final class ManagedEdits {
                 .workersOf(key.cluster())
                 .filter(worker -> need.wants(edit.before, worker))
                 .count();
-        int threshold = Math.clamp(Math.ceilDiv(instances * PERCENT, 100L), LEAST, MOST);
+        int threshold = Math.clamp(Math.ceilDiv(instances * THRESHOLD_PERCENT, 100L), MIN_THRESHOLD, MAX_THRESHOLD);
         ManagedDeployment deployment = latest(daemon);
-        edit.daemonDeploymentRows().put(deployment.key(), deployment.tolerating(threshold));
+        edit.daemonDeploymentRows().put(deployment.key(), deployment.withThreshold(threshold));
     }
 
     /** The revisions that have tasks. */
@@ -264,26 +264,26 @@ final class ManagedEdits {
     }
 
     /** Resets the failures on all container instances, as another revision is tried. */
-    void forgive(ServiceKey key) {
-        posts(key).forEach(instanceState -> put(instanceState.forgiven()));
+    void resetFailures(ServiceKey key) {
+        instanceStates(key).forEach(instanceState -> put(instanceState.withoutFailures()));
     }
 
     /** Releases all container instances that drain for the daemon, and removes its instance states. */
     void releaseAll(ServiceKey key) {
-        for (DaemonInstanceState instanceState : posts(key)) {
+        for (DaemonInstanceState instanceState : instanceStates(key)) {
             release(instanceState);
             edit.daemonInstanceRows().remove(instanceState.key());
         }
     }
 
-    private List<DaemonInstanceState> posts(ServiceKey key) {
-        return ManagedDaemons.of(edit.tx).postsOf(key).toList();
+    private List<DaemonInstanceState> instanceStates(ServiceKey key) {
+        return ManagedDaemons.of(edit.tx).instanceStatesOf(key).toList();
     }
 
-    DaemonInstanceState post(ServiceKey key, WorkerId worker) {
+    DaemonInstanceState instanceState(ServiceKey key, WorkerId worker) {
         var at = new DaemonInstanceState.Key(key, worker);
         DaemonInstanceState known = edit.daemonInstanceRows().get(at);
-        return known == null ? DaemonInstanceState.quiet(at) : known;
+        return known == null ? DaemonInstanceState.empty(at) : known;
     }
 
     void put(DaemonInstanceState instanceState) {
@@ -322,11 +322,11 @@ final class ManagedEdits {
         return edit.before
                 .managed()
                 .daemonsOf(worker.cluster())
-                .anyMatch(daemon -> post(daemon.key(), worker.id()).held());
+                .anyMatch(daemon -> instanceState(daemon.key(), worker.id()).held());
     }
 
     /** Removes the daemons' states on a container instance whose status a user or an interruption now decides. */
-    void claimed(Worker worker) {
+    void clearInstanceStates(Worker worker) {
         edit.before
                 .managed()
                 .daemonsOf(worker.cluster())
@@ -348,7 +348,7 @@ final class ManagedEdits {
     }
 
     /** Reconciles all managed daemons of a cluster. */
-    void lookAll(String cluster) {
+    void reconcileAll(String cluster) {
         edit.before.managed().daemonsOf(cluster).map(ManagedDaemon::key).forEach(edit::touch);
     }
 
@@ -363,7 +363,7 @@ final class ManagedEdits {
     }
 
     /** Removes a deleted daemon once its last task has stopped. */
-    void settle(ServiceKey key) {
+    void finishDeletion(ServiceKey key) {
         ManagedDaemon daemon = edit.managedDaemonRows().get(key);
         if (daemon == null || daemon.active() || hasTasks(key)) {
             return;

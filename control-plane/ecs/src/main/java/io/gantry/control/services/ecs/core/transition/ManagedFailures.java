@@ -21,7 +21,8 @@ import java.util.Set;
  */
 final class ManagedFailures {
     /** Codes of tasks that stop for reasons which are not the daemon's. */
-    private static final Set<String> EXCUSED = Set.of(ManagedSteps.CODE, LossEdits.CODE, "SpotInterruption");
+    private static final Set<String> EXTERNAL_STOP_CODES =
+            Set.of(ManagedSteps.CODE, LossEdits.CODE, "SpotInterruption");
 
     private final Transaction edit;
     private final ManagedEdits managed;
@@ -34,7 +35,7 @@ final class ManagedFailures {
     /** A task of a daemon has changed. */
     void moved(ServiceKey key, Task before, Task after) {
         if (before.last() != Task.Status.RUNNING && after.last() == Task.Status.RUNNING) {
-            lookAgain(key, ManagedPlan.PROOF_MILLIS);
+            reconcileLater(key, ManagedPlan.MIN_UPTIME_MILLIS);
         }
         ManagedDaemon daemon = edit.managedDaemonRows().get(key);
         if (daemon != null && daemon.active() && before.alive() && !after.alive()) {
@@ -43,27 +44,27 @@ final class ManagedFailures {
     }
 
     /** Rounds up to whole seconds, so that tasks that start together cause one reconciliation. */
-    private void lookAgain(ServiceKey key, long inMillis) {
+    private void reconcileLater(ServiceKey key, long inMillis) {
         long at = Math.ceilDiv(edit.nowMillis + inMillis, 1_000L) * 1_000;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, key);
     }
 
     private void ended(ManagedDaemon daemon, Task task) {
         boolean unhealthy = ManagedSteps.UNHEALTHY.equals(task.stoppedReason());
-        if (!unhealthy && EXCUSED.contains(String.valueOf(task.stopCode()))) {
+        if (!unhealthy && EXTERNAL_STOP_CODES.contains(String.valueOf(task.stopCode()))) {
             return;
         }
         boolean own = unhealthy || StopCause.isOwn(task.stopCode());
-        boolean proved = hasProved(task);
-        DaemonInstanceState instanceState = managed.post(daemon.key(), task.worker());
+        boolean proved = wasStable(task);
+        DaemonInstanceState instanceState = managed.instanceState(daemon.key(), task.worker());
         if (own) {
             int inARow = proved ? 1 : instanceState.failures() + 1;
             long delay = StartThrottle.delayMillis(inARow);
             instanceState = instanceState.failing(inARow, edit.nowMillis + delay);
             managed.put(instanceState);
-            lookAgain(daemon.key(), delay);
+            reconcileLater(daemon.key(), delay);
         }
-        if (proved && !daemon.stalled() && isTheirs(task)) {
+        if (proved && !daemon.stalled() && mayHold(task)) {
             managed.hold(instanceState);
         }
         Worker worker = edit.worker(task.worker());
@@ -74,18 +75,18 @@ final class ManagedFailures {
     }
 
     /** Container instances that drain for another reason are not held, nor are impaired ones. */
-    private boolean isTheirs(Task task) {
+    private boolean mayHold(Task task) {
         Worker worker = edit.worker(task.worker());
         return (worker.status() == Worker.Status.ACTIVE && !worker.impaired()) || managed.isHeld(worker);
     }
 
-    private static boolean hasProved(Task task) {
+    private static boolean wasStable(Task task) {
         long started = task.times().startedAt();
         long ended = task.times().stoppedAt();
         return started != 0
                 && (task.checked()
-                        ? task.passing() || ended - started >= ManagedPlan.PATIENCE_MILLIS
-                        : ended - started >= ManagedPlan.PROOF_MILLIS);
+                        ? task.passing() || ended - started >= ManagedPlan.DRAIN_TIMEOUT_MILLIS
+                        : ended - started >= ManagedPlan.MIN_UPTIME_MILLIS);
     }
 
     private void failed(ManagedDaemon daemon) {
@@ -123,6 +124,6 @@ final class ManagedFailures {
                                 last,
                                 edit.nowMillis));
         edit.managedDaemonRows().put(daemon.key(), daemon.goingBack());
-        managed.forgive(daemon.key());
+        managed.resetFailures(daemon.key());
     }
 }

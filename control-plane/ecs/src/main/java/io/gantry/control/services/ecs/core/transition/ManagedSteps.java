@@ -46,9 +46,10 @@ final class ManagedSteps {
         ServiceKey key = daemon.key();
         Step step = ManagedPlan.step(edit.before, need, edit.nowMillis);
         edit.managedDaemonRows().put(key, daemon.stepped());
-        turn(daemon, step);
+        applyTransition(daemon, step);
         step.releases()
-                .forEach(worker -> managed.release(managed.post(key, worker).forgiven()));
+                .forEach(worker ->
+                        managed.release(managed.instanceState(key, worker).withoutFailures()));
         step.drains().forEach(worker -> drain(key, worker));
         step.stops().forEach(task -> stop(task, "Daemon deployment of revision " + daemon.target()));
         step.unhealthy().forEach(task -> stop(task, UNHEALTHY));
@@ -59,8 +60,8 @@ final class ManagedSteps {
     }
 
     private void drain(ServiceKey key, WorkerId worker) {
-        managed.hold(managed.post(key, worker));
-        edit.due(ManagedPlan.PATIENCE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, key);
+        managed.hold(managed.instanceState(key, worker));
+        edit.due(ManagedPlan.DRAIN_TIMEOUT_MILLIS, EcsDeadline.LOOK_AT_SERVICE, key);
     }
 
     private void stop(TaskId task, String reason) {
@@ -78,16 +79,16 @@ final class ManagedSteps {
         return started;
     }
 
-    private void turn(ManagedDaemon daemon, Step step) {
+    private void applyTransition(ManagedDaemon daemon, Step step) {
         ManagedDeployment ongoing = ongoing(daemon);
         if (ongoing == null) {
             return;
         }
         ManagedDeployment begun = ongoing.begun(edit.nowMillis);
         if (begun.rollback() == null) {
-            begun = begun.noting(step.note());
+            begun = begun.withReason(step.note());
         }
-        switch (step.turn()) {
+        switch (step.transition()) {
             case NONE -> edit.daemonDeploymentRows().put(begun.key(), begun);
             case WORK -> edit.daemonDeploymentRows().put(begun.key(), begun.baking(0));
             case BAKE -> {

@@ -64,8 +64,8 @@ final class ObservationEdits {
         if (before.wanted() && StopCause.EXITED.equals(after.stopCode())) {
             edit.services().taskExited(before, after);
         }
-        if (TaskFailures.provesHealthy(before, after)) {
-            edit.services().taskProved(after);
+        if (TaskFailures.hasBecomeHealthy(before, after)) {
+            edit.services().taskBecameHealthy(after);
         }
     }
 

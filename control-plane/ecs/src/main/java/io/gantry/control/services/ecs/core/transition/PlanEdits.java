@@ -8,8 +8,8 @@ import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
 import io.gantry.control.services.ecs.core.reconcile.Lanes;
-import io.gantry.control.services.ecs.core.reconcile.Obstacles;
 import io.gantry.control.services.ecs.core.reconcile.Rebalance;
+import io.gantry.control.services.ecs.core.reconcile.RolloutBlockers;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.SourceRevision;
 import io.gantry.control.services.ecs.core.reconcile.StartBudget;
@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanEdits {
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final TaskFailures failures;
     private final ReleaseEdits releases;
 
     PlanEdits(Transaction edit, ServiceEventWriter events, TaskFailures failures, ReleaseEdits releases) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
         this.failures = failures;
         this.releases = releases;
     }
@@ -83,12 +83,12 @@ final class PlanEdits {
         }
         edit.serviceRows().put(service.key(), service.planned());
         releases.begun(service);
-        var serviceTasks = census(lane, edit.before.aliveOf(service.key()));
-        lookWhenSlow(plan, serviceTasks);
+        var serviceTasks = serviceTasks(lane, edit.before.aliveOf(service.key()));
+        reconcileWhenSlow(plan, serviceTasks);
         if (service.daemon()) {
-            return new DaemonEdits(edit).commit(plan, serviceTasks, task -> replace(task, serviceTasks), diary);
+            return new DaemonEdits(edit).commit(plan, serviceTasks, task -> replace(task, serviceTasks), events);
         }
-        List<Task> stopped = judgeStops(plan, serviceTasks);
+        List<Task> stopped = validateStops(plan, serviceTasks);
         var refused = new ArrayList<TaskId>();
         Cluster cluster = edit.cluster(service.key().cluster());
         Rate pace = Rebalance.budget(lane, cluster);
@@ -97,21 +97,21 @@ final class PlanEdits {
                 serviceTasks.alive() - stopped.size(),
                 Rebalance.movesLeft(serviceTasks, pace),
                 Preference.of(service.tags(), cluster).fallback());
-        List<TaskId> started = judgeStarts(plan, budget, serviceTasks, refused);
+        List<TaskId> started = validateAndStart(plan, budget, serviceTasks, refused);
         makeRoom(plan, lane, budget.left());
-        lookWhenMoreMayMove(service.key(), started, pace);
+        reconcileWhenMoreMayMove(service.key(), started, pace);
         stopped.forEach(task -> replace(task, serviceTasks));
         giveUpReplaced(serviceTasks, started.size());
-        var zones = new ZoneDiary(edit, diary, serviceTasks);
+        var zones = new RebalanceEventWriter(edit, events, serviceTasks);
         boolean moves = plan.starts().stream().anyMatch(each -> each.provided().balancing());
-        diary.planned(serviceTasks, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
+        events.planned(serviceTasks, moves ? zones.started(started) : started, zones.stopped(stopped), plan);
         edit.touch(service.key());
         return new EcsReply.Started(started, refused);
     }
 
     /** Validates a plan that starts tasks of the source revision of a rolling deployment. */
     private Reply commitReplacements(CommitPlan plan, Service service) {
-        var serviceTasks = census(service, edit.before.aliveOf(service.key()));
+        var serviceTasks = serviceTasks(service, edit.before.aliveOf(service.key()));
         SourceRevision source = SourceRevision.of(serviceTasks);
         if (source == null || source.deployment().number() != plan.lane()) {
             return Transaction.refused(Cause.STALE, "The service is deployed in another way by now.");
@@ -132,16 +132,16 @@ final class PlanEdits {
             (placed ? started : refused).add(start.task());
         }
         serviceTasks.lost().stream().limit(started.size()).forEach(new LossEdits(edit)::giveUp);
-        diary.planned(serviceTasks, started, List.of(), plan);
+        events.planned(serviceTasks, started, List.of(), plan);
         edit.touch(service.key());
         return new EcsReply.Started(started, refused);
     }
 
     /** Reconciles again when the tasks of a plan would be reported as slow to start or stop. */
-    private void lookWhenSlow(CommitPlan plan, ServiceTasks serviceTasks) {
+    private void reconcileWhenSlow(CommitPlan plan, ServiceTasks serviceTasks) {
         boolean acts = !plan.starts().isEmpty() || !plan.stops().isEmpty();
-        if (serviceTasks.level() >= 2 && acts && Obstacles.isRollingOut(serviceTasks)) {
-            edit.services().lookAgain(plan.service(), Obstacles.SLOW_MILLIS);
+        if (serviceTasks.level() >= 2 && acts && RolloutBlockers.isRollingOut(serviceTasks)) {
+            edit.services().reconcileLater(plan.service(), RolloutBlockers.SLOW_MILLIS);
         }
     }
 
@@ -153,7 +153,7 @@ final class PlanEdits {
                 .forEach(new LossEdits(edit)::giveUp);
     }
 
-    private List<Task> judgeStops(CommitPlan plan, ServiceTasks serviceTasks) {
+    private List<Task> validateStops(CommitPlan plan, ServiceTasks serviceTasks) {
         var budget = new StopBudget(edit.before, serviceTasks);
         return plan.stops().stream()
                 .flatMap(id -> Stream.ofNullable(edit.taskRows().get(id)))
@@ -164,7 +164,7 @@ final class PlanEdits {
     }
 
     /** No more than the maximum alive, no more of the primary deployment than desired. */
-    private List<TaskId> judgeStarts(
+    private List<TaskId> validateAndStart(
             CommitPlan plan, StartBudget budget, ServiceTasks serviceTasks, List<TaskId> refused) {
         Service service = serviceTasks.service();
         TaskEdits tasks = edit.tasks();
@@ -189,12 +189,12 @@ final class PlanEdits {
         String cluster = service.key().cluster();
         int priority = Priority.of(service.tags(), edit.clusterRows().get(cluster));
         int waiting = Claims.of(edit.before, cluster, plan.launch().group());
-        List<TaskId> stopped =
-                new EvictionEdits(edit).judge(cluster, plan.launch(), priority, plan.evictions(), lacking - waiting);
-        diary.preempted(service.key(), stopped);
+        List<TaskId> stopped = new EvictionEdits(edit)
+                .validateAndEvict(cluster, plan.launch(), priority, plan.evictions(), lacking - waiting);
+        events.preempted(service.key(), stopped);
     }
 
-    private void lookWhenMoreMayMove(ServiceKey key, List<TaskId> started, @Nullable Rate pace) {
+    private void reconcileWhenMoreMayMove(ServiceKey key, List<TaskId> started, @Nullable Rate pace) {
         if (pace != null
                 && started.stream().anyMatch(id -> edit.task(id).provision().balancing())) {
             edit.due(pace.perMillis(), EcsDeadline.LOOK_AT_SERVICE, key);
@@ -202,7 +202,7 @@ final class PlanEdits {
     }
 
     /** Counts tasks as they are after what has been changed so far. */
-    ServiceTasks census(Service service, Stream<Task> tasks) {
+    ServiceTasks serviceTasks(Service service, Stream<Task> tasks) {
         return ServiceTasks.of(edit.before, service, tasks, edit.workerRows()::get, edit.nowMillis);
     }
 }

@@ -27,16 +27,16 @@ final class ReleaseEdits {
     private static final long KEPT_MILLIS = 90L * 24 * 60 * 60 * 1000;
 
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final RollbackEdits rollbacks;
     private final StageEdits stages;
 
     /** Deployments whose stop this command requested; they stop in the next command. */
-    private final Set<ServiceDeployment.Key> justAsked = new TreeSet<>();
+    private final Set<ServiceDeployment.Key> justStopRequested = new TreeSet<>();
 
     ReleaseEdits(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
         this.rollbacks = new RollbackEdits(edit, events, this);
         this.stages = new StageEdits(edit, events, this, rollbacks);
     }
@@ -80,7 +80,7 @@ final class ReleaseEdits {
         AlarmEdits.begin(edit.tx, row);
         String error = traffic.shift(row);
         if (error != null) {
-            free = diary.with(free, error);
+            free = events.with(free, error);
         }
         return free.with(free.course().begun(key.id(), staging != null));
     }
@@ -161,12 +161,12 @@ final class ReleaseEdits {
     }
 
     /** Advances, fails or rolls back the ongoing deployment of an active service. */
-    Service settle(Service service) {
+    Service advance(Service service) {
         ServiceDeployment row = ongoing(service);
-        if (row == null || justAsked.contains(row.key())) {
+        if (row == null || justStopRequested.contains(row.key())) {
             return service;
         }
-        return row.staging() != null ? stages.settle(service, row) : rollbacks.settle(service, row);
+        return row.staging() != null ? stages.advance(service, row) : rollbacks.advance(service, row);
     }
 
     /** What an image has turned out to be. */
@@ -201,7 +201,7 @@ final class ReleaseEdits {
                 stop.rollback() ? Status.ROLLBACK_REQUESTED : Status.STOP_REQUESTED,
                 "Service deployment stop requested by the user.",
                 edit.nowMillis));
-        justAsked.add(row.key());
+        justStopRequested.add(row.key());
         edit.due(0, EcsDeadline.LOOK_AT_SERVICE, row.key().service());
         return Transaction.done();
     }

@@ -24,12 +24,12 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
 final class RollbackEdits {
 
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final ReleaseEdits releases;
 
     RollbackEdits(Transaction edit, ServiceEventWriter events, ReleaseEdits releases) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
         this.releases = releases;
     }
 
@@ -46,7 +46,7 @@ final class RollbackEdits {
         return Breaker.of(service.spec().deploymentConfiguration(), service.desiredCount());
     }
 
-    Service settle(Service service, ServiceDeployment row) {
+    Service advance(Service service, ServiceDeployment row) {
         return switch (row.status()) {
             case STOP_REQUESTED -> stopped(service);
             case ROLLBACK_REQUESTED -> stoppedAndBack(service);
@@ -65,7 +65,7 @@ final class RollbackEdits {
 
     private Service tripped(Service service, ServiceDeployment row, DeploymentFailure failure) {
         Deployment primary = service.primary();
-        Service failed = diary.failed(failed(service, failure.reason()), primary.id(), failure.cause());
+        Service failed = events.failed(failed(service, failure.reason()), primary.id(), failure.cause());
         if (row.rollingBack()) {
             return releases.end(
                     failed, Status.ROLLBACK_FAILED, "Service deployment rollback failed" + failure.because());
@@ -119,7 +119,7 @@ final class RollbackEdits {
         int desired = service.desiredCount();
         Deployment again = known == null ? Deployment.again(target, desired, why, now) : known.again(desired, why, now);
         releases.put(row.rollingBack(new Rollback(number, reason, now), now));
-        return diary.rollingBack(service.with(Revisions.restored(service.spec(), target.spec()), desired)
+        return events.rollingBack(service.with(Revisions.restored(service.spec(), target.spec()), desired)
                 .leading(again));
     }
 }

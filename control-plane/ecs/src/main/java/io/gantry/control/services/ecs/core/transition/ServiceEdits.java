@@ -37,7 +37,7 @@ final class ServiceEdits {
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
 
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final TaskFailures failures;
     private final ReleaseEdits releases;
     private final PlanEdits plans;
@@ -46,11 +46,11 @@ final class ServiceEdits {
 
     ServiceEdits(Transaction edit) {
         this.edit = edit;
-        this.diary = new ServiceEventWriter(edit);
-        this.failures = new TaskFailures(edit, diary);
-        this.releases = new ReleaseEdits(edit, diary);
-        this.plans = new PlanEdits(edit, diary, failures, releases);
-        this.taskSets = new TaskSetEdits(edit, diary);
+        this.events = new ServiceEventWriter(edit);
+        this.failures = new TaskFailures(edit, events);
+        this.releases = new ReleaseEdits(edit, events);
+        this.plans = new PlanEdits(edit, events, failures, releases);
+        this.taskSets = new TaskSetEdits(edit, events);
         this.controllers = new ControllerEdits(edit, releases);
     }
 
@@ -63,7 +63,7 @@ final class ServiceEdits {
     }
 
     ServiceEventWriter events() {
-        return diary;
+        return events;
     }
 
     PlanEdits plans() {
@@ -210,7 +210,7 @@ final class ServiceEdits {
             return service;
         }
         Deployment last = known.primary();
-        return SourceRevision.hasWorked(census(service), last)
+        return SourceRevision.hasWorked(serviceTasks(service), last)
                 ? service
                 : service.changing(last.number(), each -> each.desiring(0, edit.nowMillis));
     }
@@ -274,16 +274,16 @@ final class ServiceEdits {
         }
         if (after.last() == Status.RUNNING) {
             failures.running(service, after);
-            lookAgain(service.key(), ServiceTasks.UNCHECKED_HEALTHY_MILLIS);
+            reconcileLater(service.key(), ServiceTasks.UNCHECKED_HEALTHY_MILLIS);
             if (TaskHealth.isChecked(after) && service.graceMillis() > 0) {
-                lookAgain(service.key(), service.graceMillis());
+                reconcileLater(service.key(), service.graceMillis());
             }
         } else if (after.last() == Status.STOPPED
                 && after.times().startedAt() == 0
                 && StopCause.isOwn(after.stopCode())) {
             Deployment deployment = service.deployment(after.deployment());
             if (deployment != null) {
-                lookAgain(service.key(), failures.notStarted(service, deployment, after, verdict));
+                reconcileLater(service.key(), failures.notStarted(service, deployment, after, verdict));
             }
         }
     }
@@ -298,21 +298,21 @@ final class ServiceEdits {
     }
 
     /** A task of a service has passed its health checks. */
-    void taskProved(Task task) {
+    void taskBecameHealthy(Task task) {
         ServiceKey key = task.service();
         Service service = key == null ? null : edit.serviceRows().get(key);
         if (service != null && service.active()) {
-            failures.proved(service, task);
+            failures.becameHealthy(service, task);
         }
     }
 
     /** Rounds up to whole seconds, so that tasks that start together cause one reconciliation. */
-    void lookAgain(ServiceKey key, long inMillis) {
+    void reconcileLater(ServiceKey key, long inMillis) {
         long at = (edit.nowMillis + inMillis + 999) / 1000 * 1000;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, key);
     }
 
-    void look(ServiceKey key) {
+    void reconcile(ServiceKey key) {
         Service service = edit.serviceRows().get(key);
         if (service != null && service.active()) {
             failures.resetByAge(service, () -> tasks(service));
@@ -323,7 +323,7 @@ final class ServiceEdits {
     }
 
     /** Updates the deployments, steady state and status of a service; called for each one that was touched. */
-    void settle(ServiceKey key) {
+    void updateStatus(ServiceKey key) {
         Service service = edit.serviceRows().get(key);
         if (service == null || service.status() == LifeStatus.INACTIVE) {
             return;
@@ -331,8 +331,8 @@ final class ServiceEdits {
         Service updated = service.external() ? service : withoutFinished(service);
         if (updated.active()) {
             updated = service.external()
-                    ? taskSets.settle(service)
-                    : progressed(withoutFinished(releases.settle(updated)));
+                    ? taskSets.updateStability(service)
+                    : progressed(withoutFinished(releases.advance(updated)));
             if (!updated.byLanes()) {
                 new TrafficEdits(edit).followTasks(updated);
             }
@@ -358,7 +358,7 @@ final class ServiceEdits {
                 .skip(1)
                 .anyMatch(each -> each.tasks().alive() == 0);
         SourceRevision source =
-                anyEmpty && service.active() && !service.byLanes() ? SourceRevision.of(census(service)) : null;
+                anyEmpty && service.active() && !service.byLanes() ? SourceRevision.of(serviceTasks(service)) : null;
         return source == null || source.missing() == 0 ? 0 : source.deployment().number();
     }
 
@@ -378,7 +378,7 @@ final class ServiceEdits {
         if (asked.primary().stalled() || asked.course().staged()) {
             return asked.steady(false);
         }
-        boolean early = new EarlyEdits(releases).hasSucceeded(asked, () -> census(asked));
+        boolean early = new EarlySuccessCheck(releases).hasSucceeded(asked, () -> serviceTasks(asked));
         Service service = early ? completed(asked) : asked;
         Deployment primary = service.primary();
         boolean complete = service.deployments().size() == 1
@@ -398,21 +398,21 @@ final class ServiceEdits {
             }
             updated = completed(updated);
         }
-        return updated.steady() ? updated : diary.steady(updated.steady(true));
+        return updated.steady() ? updated : events.steady(updated.steady(true));
     }
 
     private Service completed(Service service) {
         return releases.completed(
-                diary.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
+                events.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
     }
 
     /** Whether it has as many healthy tasks as it should have. */
     boolean allHealthy(Service service) {
-        return census(service).healthy() == service.desiredCount();
+        return serviceTasks(service).healthy() == service.desiredCount();
     }
 
-    ServiceTasks census(Service service) {
-        return plans.census(service, tasks(service));
+    ServiceTasks serviceTasks(Service service) {
+        return plans.serviceTasks(service, tasks(service));
     }
 
     private Stream<Task> tasks(Service service) {

@@ -38,12 +38,12 @@ final class ServiceEventWriter {
             write(key, "has started " + count(started.size()) + ": " + names(started) + ".");
         }
         if (started.stream().map(edit::task).anyMatch(this::isEmulated)) {
-            complain(
+            writeUnlessRecent(
                     key,
                     "runs tasks on a container instance that emulates awsvpc: their addresses are not routable and security groups are not enforced.");
         }
         if (started.stream().map(edit::task).anyMatch(this::lacksPublicIp)) {
-            complain(
+            writeUnlessRecent(
                     key,
                     "runs tasks without the public IP address that it asks for: their container instance has no public range.");
         }
@@ -60,7 +60,7 @@ final class ServiceEventWriter {
         }
         if (eventMessage != null) {
             String failure = plan.placementFailure();
-            complain(key, eventMessage, failure == null ? null : EventDetail.placementFailure(failure));
+            writeUnlessRecent(key, eventMessage, failure == null ? null : EventDetail.placementFailure(failure));
         }
     }
 
@@ -91,14 +91,14 @@ final class ServiceEventWriter {
     }
 
     void impaired(ServiceKey key) {
-        complain(
+        writeUnlessRecent(
                 key,
                 "is unable to consistently start tasks successfully.",
                 EventDetail.of(Action.SERVICE_TASK_START_IMPAIRED));
     }
 
     void crashed(ServiceKey key, Task task) {
-        complain(
+        writeUnlessRecent(
                 key,
                 "(deployment ecs-svc/%d) has tasks that stop before they are healthy: %s."
                         .formatted(task.deployment(), TaskHealth.describeExit(task)));
@@ -143,12 +143,12 @@ final class ServiceEventWriter {
                 EventDetail.ofTaskSet(Action.TASKSET_STEADY_STATE, set.number(), null));
     }
 
-    void complain(ServiceKey key, String sentence) {
-        complain(key, sentence, null);
+    void writeUnlessRecent(ServiceKey key, String sentence) {
+        writeUnlessRecent(key, sentence, null);
     }
 
-    private void complain(ServiceKey key, String sentence, @Nullable EventDetail detail) {
-        if (!edit.service(key).hasSaid(sentence, edit.nowMillis)) {
+    private void writeUnlessRecent(ServiceKey key, String sentence, @Nullable EventDetail detail) {
+        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis)) {
             write(key, sentence, detail);
         }
     }
@@ -168,7 +168,7 @@ final class ServiceEventWriter {
     private Service with(Service service, String sentence, @Nullable EventDetail detail) {
         // The command's number and a count within it make the id unique without any chance.
         var id = new UUID(edit.sequence << 16 | 0x4000, Long.MIN_VALUE | written++);
-        return service.saying(new Event(id, edit.nowMillis, service.message(sentence), detail));
+        return service.withEvent(new Event(id, edit.nowMillis, service.message(sentence), detail));
     }
 
     private static String count(int tasks) {

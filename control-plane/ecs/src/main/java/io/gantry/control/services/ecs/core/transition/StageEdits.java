@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
-import io.gantry.control.services.ecs.core.rollout.Fleet;
+import io.gantry.control.services.ecs.core.rollout.RevisionReadiness;
 import io.gantry.control.services.ecs.core.rollout.Stages;
 import io.gantry.control.services.ecs.core.rollout.Step;
 import io.gantry.control.services.ecs.core.rollout.Traffic;
@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  * Applies the steps that {@link Stages} returns for staged deployments, and sets the desired count of each revision.
  */
 final class StageEdits {
-    private static final String WHO = "ECS deployment: ";
+    private static final String REASON_PREFIX = "ECS deployment: ";
 
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final ReleaseEdits releases;
     private final RollbackEdits rollbacks;
 
     StageEdits(Transaction edit, ServiceEventWriter events, ReleaseEdits releases, RollbackEdits rollbacks) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
         this.releases = releases;
         this.rollbacks = rollbacks;
     }
 
     /** Where a deployment by stages begins; null for a rolling one. */
     @Nullable Staging begin(Service service) {
-        if (!Stages.apply(service.spec().deploymentConfiguration())) {
+        if (!Stages.isStaged(service.spec().deploymentConfiguration())) {
             return null;
         }
         List<Deployment> others = service.deployments().stream().skip(1).toList();
@@ -46,19 +46,19 @@ final class StageEdits {
                         .findFirst()
                         .orElseGet(
                                 () -> others.isEmpty() ? 0 : others.getFirst().number());
-        edit.due(Stages.LONGEST_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
-        edit.due(Stages.LONGEST_STAGE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
+        edit.due(Stages.MAX_DEPLOYMENT_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
+        edit.due(Stages.MAX_STAGE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         return Stages.begin(blue, others.size() > 1, edit.nowMillis);
     }
 
     private long healthiest(Service service, List<Deployment> others) {
         return others.stream()
-                .max(edit.services().census(service).byHealthyTasks())
+                .max(edit.services().serviceTasks(service).byHealthyTasks())
                 .map(Deployment::number)
                 .orElse(0L);
     }
 
-    Service settle(Service service, ServiceDeployment asked) {
+    Service advance(Service service, ServiceDeployment asked) {
         if (asked.status() == Status.STOP_REQUESTED) {
             return stopped(service);
         }
@@ -73,7 +73,7 @@ final class StageEdits {
         do {
             before = updated;
             row = releases.ongoing(before);
-            updated = row == null ? before : step(manned(before, row), row);
+            updated = row == null ? before : step(withDesiredCounts(before, row), row);
         } while (row != null && !row.equals(releases.ongoing(updated)));
         return updated;
     }
@@ -94,12 +94,12 @@ final class StageEdits {
             return failed(service, row, error);
         }
         Step step = Stages.next(
-                row, staging, fleet(service, row), traffic.shifts(row) ? Traffic.BALANCED : Traffic.HEADLESS, now);
+                row, staging, readiness(service, row), traffic.shifts(row) ? Traffic.BALANCED : Traffic.HEADLESS, now);
         return switch (step) {
             case Step.Stay() -> service;
             case Step.Go(var next) -> {
                 releases.put(row.staged(next, now));
-                wake(service, row, next);
+                scheduleDeadlines(service, row, next);
                 yield staging.phase() == Staging.Phase.WORK ? announceHooks(service, next) : service;
             }
             case Step.Fail(var reason) -> failed(service, row, reason);
@@ -111,7 +111,7 @@ final class StageEdits {
         Service announced = service;
         if (edit.before.level() >= 2) {
             for (String sentence : Stages.awaitedHooks(staging)) {
-                announced = diary.with(announced, sentence);
+                announced = events.with(announced, sentence);
             }
         }
         return announced;
@@ -120,7 +120,7 @@ final class StageEdits {
     /** Without a rollback, the revisions stay side by side, so that the earlier one is maintained. */
     private Service tripped(Service service, ServiceDeployment row, Staging staging, DeploymentFailure failure) {
         releases.put(row.tried(failure.trial()));
-        Service failed = diary.failed(rollbacks.failed(service, failure.reason()), target(row), failure.cause());
+        Service failed = events.failed(rollbacks.failed(service, failure.reason()), target(row), failure.cause());
         if (failure.rollsBack() && staging.blue() != 0) {
             return back(failed, staging, "Service deployment rolled back" + failure.because(), failure.prefix());
         }
@@ -128,22 +128,22 @@ final class StageEdits {
         return ended.with(ended.course().sideBySide());
     }
 
-    private void wake(Service service, ServiceDeployment row, Staging staging) {
-        staging.hooks().stream().map(Staging.Hook::expiresAtMillis).forEach(at -> lookAt(service, at));
-        lookAt(service, Stages.wakesAt(row, staging));
+    private void scheduleDeadlines(Service service, ServiceDeployment row, Staging staging) {
+        staging.hooks().stream().map(Staging.Hook::expiresAtMillis).forEach(at -> reconcileAt(service, at));
+        reconcileAt(service, Stages.wakesAt(row, staging));
         if (staging.phase() == Staging.Phase.WORK && new TrafficEdits(edit).shifts(row)) {
-            lookAt(service, staging.sinceMillis() + Traffic.SETTLE_MILLIS);
+            reconcileAt(service, staging.sinceMillis() + Traffic.SETTLE_MILLIS);
         }
     }
 
-    private void lookAt(Service service, long atMillis) {
+    private void reconcileAt(Service service, long atMillis) {
         if (atMillis > edit.nowMillis) {
             edit.due(atMillis - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, service.key());
         }
     }
 
     /** Gives each revision as many tasks as it should have now. */
-    private Service manned(Service service, ServiceDeployment row) {
+    private Service withDesiredCounts(Service service, ServiceDeployment row) {
         Staging staging = row.staging();
         Service scaled = service;
         if (staging != null) {
@@ -157,13 +157,13 @@ final class StageEdits {
         return scaled;
     }
 
-    private Fleet fleet(Service service, ServiceDeployment row) {
+    private RevisionReadiness readiness(Service service, ServiceDeployment row) {
         Staging staging = row.staging();
         long blue = staging == null ? 0 : staging.blue();
         // Counting healthy tasks is slow, and only this stage needs it.
         boolean scales = staging != null && staging.stage() == Staging.Stage.SCALE_UP;
         boolean reconciles = staging != null && staging.stage() == Staging.Stage.RECONCILE_SERVICE;
-        return new Fleet(
+        return new RevisionReadiness(
                 scales && isReady(service, row.target()),
                 scales && isReady(service, blue),
                 isGone(service, row.target()),
@@ -177,7 +177,7 @@ final class StageEdits {
     /** Whether a revision has only tasks left that the minimum keeps until the new ones are healthy. */
     private boolean isNeeded(Service service, long number) {
         Deployment deployment = service.deployment(number);
-        ServiceTasks tasks = edit.services().census(service);
+        ServiceTasks tasks = edit.services().serviceTasks(service);
         return tasks.level() >= 2
                 && deployment != null
                 && tasks.healthyOf(deployment) == deployment.tasks().alive()
@@ -203,11 +203,11 @@ final class StageEdits {
         if (staging == null || staging.back()) {
             return releases.end(service, Status.ROLLBACK_FAILED, reason);
         }
-        Service failed = diary.failed(rollbacks.failed(service, WHO + reason), target(row), reason);
+        Service failed = events.failed(rollbacks.failed(service, REASON_PREFIX + reason), target(row), reason);
         if (staging.blue() == 0) {
             return releases.end(failed, Status.STOPPED, reason);
         }
-        return back(failed, staging, reason, WHO);
+        return back(failed, staging, reason, REASON_PREFIX);
     }
 
     private Service back(Service failed, Staging staging, String reason, String prefix) {
@@ -216,7 +216,7 @@ final class StageEdits {
         if (turned != null) {
             Staging next = Stages.back(staging, edit.nowMillis);
             releases.put(turned.staged(next, edit.nowMillis));
-            wake(back, turned, next);
+            scheduleDeadlines(back, turned, next);
         }
         return back;
     }
@@ -237,6 +237,6 @@ final class StageEdits {
 
     private Service finished(Service service) {
         return releases.completed(
-                diary.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
+                events.completed(service.changing(service.primary().number(), each -> each.completed(edit.nowMillis))));
     }
 }

@@ -8,20 +8,20 @@ package io.gantry.control.services.ecs.core.transition;
  *     throttle logic</a>
  */
 final class StartThrottle {
-    private static final int PATIENCE = 3;
+    private static final int BACKOFF_THRESHOLD = 3;
     private static final long EARLY_MILLIS = 1_000;
     private static final long FIRST_MILLIS = 10_000;
-    private static final long LONGEST_MILLIS = 15 * 60 * 1_000;
+    private static final long MAX_DELAY_MILLIS = 15 * 60 * 1_000;
 
     private StartThrottle() {}
 
     /** The wait after the {@code failures}-th failure in a row. */
     static long delayMillis(int failures) {
-        if (failures < PATIENCE) {
+        if (failures < BACKOFF_THRESHOLD) {
             return EARLY_MILLIS;
         }
-        int doublings = Math.min(failures - PATIENCE, 10);
-        return Math.min(LONGEST_MILLIS, FIRST_MILLIS << doublings);
+        int doublings = Math.min(failures - BACKOFF_THRESHOLD, 10);
+        return Math.min(MAX_DELAY_MILLIS, FIRST_MILLIS << doublings);
     }
 
     /** The wait after a failure that may be the worker's fault; it does not grow. */
@@ -30,6 +30,6 @@ final class StartThrottle {
     }
 
     static boolean isImpaired(int failures) {
-        return failures >= PATIENCE;
+        return failures >= BACKOFF_THRESHOLD;
     }
 }

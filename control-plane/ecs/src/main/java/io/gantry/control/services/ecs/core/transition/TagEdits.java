@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Changes to the tags of resources. */
 final class TagEdits {
-    private static final int MOST = 50;
+    private static final int MAX_TAGS = 50;
 
     /** Tags of ECS itself, which do not count. */
     private static final String RESERVED = "aws:";
@@ -51,9 +51,9 @@ final class TagEdits {
         Map<String, Tag> merged = new LinkedHashMap<>();
         found.tags().forEach(each -> merged.put(each.key(), each));
         tag.tags().forEach(each -> merged.put(each.key(), each));
-        if (merged.keySet().stream().filter(key -> !isReserved(key)).count() > MOST) {
+        if (merged.keySet().stream().filter(key -> !isReserved(key)).count() > MAX_TAGS) {
             return Transaction.refused(
-                    Cause.LIMIT_EXCEEDED, "The number of tags of a resource must not exceed " + MOST + ".");
+                    Cause.LIMIT_EXCEEDED, "The number of tags of a resource must not exceed " + MAX_TAGS + ".");
         }
         if (tag.resource().kind() == Taggable.Kind.SERVICE) {
             refused = VolumeEdits.validate(

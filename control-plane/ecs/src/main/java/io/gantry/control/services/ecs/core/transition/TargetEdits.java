@@ -74,8 +74,8 @@ final class TargetEdits {
         }
         edit.tasks().change(before, before);
         Task after = edit.task(id);
-        if (TaskFailures.provesHealthy(before, after)) {
-            edit.services().taskProved(after);
+        if (TaskFailures.hasBecomeHealthy(before, after)) {
+            edit.services().taskBecameHealthy(after);
         }
         return true;
     }

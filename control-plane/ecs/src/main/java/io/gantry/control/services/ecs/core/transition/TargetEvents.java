@@ -36,7 +36,7 @@ final class TargetEvents {
     void flush(ServiceEventWriter writer) {
         counts.forEach((sentence, count) -> {
             if (sentence.failure()) {
-                writer.complain(sentence.service(), sentence.text());
+                writer.writeUnlessRecent(sentence.service(), sentence.text());
             } else {
                 writer.write(sentence.service(), sentence.text().replaceFirst("#", count.toString()));
             }

@@ -76,13 +76,13 @@ final class TaskDefinitionEdits {
     Reply delete(DeleteTaskDefinitions delete) {
         for (TaskDefinitionKey key : delete.keys()) {
             TaskDefinitionRow row = edit.taskDefinitionRows().get(key);
-            if (row != null && !row.active() && !row.goes()) {
+            if (row != null && !row.active() && !row.deleteInProgress()) {
                 var going = row.definition().toBuilder()
                         .status(TaskDefinitionStatus.DELETE_IN_PROGRESS)
                         .deleteRequestedAt(Instant.ofEpochMilli(edit.nowMillis))
                         .build();
                 edit.taskDefinitionRows().put(key, row.with(going));
-                new DeletedDefinitions(edit).lookLater(key);
+                new DeletedDefinitions(edit).scheduleCheck(key);
             }
         }
         return Transaction.done();

@@ -316,7 +316,7 @@ final class TaskEdits {
             removeFromOwners(before);
             addToOwners(after);
             Worker worker = edit.worker(after.worker());
-            edit.fleet().relieved(worker);
+            edit.fleet().taskStopped(worker);
             edit.workerRows()
                     .put(
                             worker.id(),

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 /** Updates a deployment's circuit-breaker count and launch backoff. */
 final class TaskFailures {
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
 
     TaskFailures(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
     }
 
     private static Breaker breaker(Service service) {
@@ -32,12 +32,12 @@ final class TaskFailures {
             // Reaching RUNNING cancels failures to start, but not crashes: the task may be the
             // next.
             boolean resets = !TaskHealth.isChecked(task) && breaker(service).resets();
-            change(service, task, each -> (resets ? each.withoutStartFailures() : each).succeeding());
+            change(service, task, each -> (resets ? each.withoutStartFailures() : each).withBackoffReset());
             return;
         }
-        change(service, task, Deployment::succeeding);
+        change(service, task, Deployment::withBackoffReset);
         if (!TaskHealth.isChecked(task)) {
-            proved(edit.service(service.key()), task);
+            becameHealthy(edit.service(service.key()), task);
         }
     }
 
@@ -49,7 +49,7 @@ final class TaskFailures {
     void exited(Service service, Task before, Task after) {
         if (countsCrashes() && !TaskHealth.isHealthy(before, edit.nowMillis)) {
             unhealthy(service, after);
-            diary.crashed(service.key(), after);
+            events.crashed(service.key(), after);
         }
     }
 
@@ -65,15 +65,15 @@ final class TaskFailures {
                         .filter(task -> TaskHealth.isHealthy(task, edit.nowMillis)
                                 && !TaskHealth.isHealthy(task, each.updatedAtMillis()))
                         .findFirst()
-                        .ifPresent(task -> proved(edit.service(service.key()), task));
+                        .ifPresent(task -> becameHealthy(edit.service(service.key()), task));
             }
         }
     }
 
     /** A task has passed its health checks. */
-    void proved(Service service, Task task) {
+    void becameHealthy(Service service, Task task) {
         if (breaker(service).resets()) {
-            change(service, task, Deployment::proving);
+            change(service, task, Deployment::withBreakerReset);
         }
     }
 
@@ -96,7 +96,7 @@ final class TaskFailures {
         long now = edit.nowMillis;
         change(service, task, each -> each.failing(verdict.counted(), now + delay, counts, now));
         if (StartThrottle.isImpaired(failures)) {
-            diary.impaired(service.key());
+            events.impaired(service.key());
         }
         return delay;
     }
@@ -126,7 +126,7 @@ final class TaskFailures {
     }
 
     /** Whether a report has made a task pass its health checks. */
-    static boolean provesHealthy(Task before, Task after) {
+    static boolean hasBecomeHealthy(Task before, Task after) {
         return TaskHealth.isChecked(after) && TaskHealth.isPassing(after) && !TaskHealth.isPassing(before);
     }
 }

@@ -30,12 +30,12 @@ import software.amazon.awssdk.services.ecs.model.Scale;
  */
 final class TaskSetEdits {
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
     private final TaskSetStability stability;
 
     TaskSetEdits(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
         this.stability = new TaskSetStability(edit, events);
     }
 
@@ -69,8 +69,8 @@ final class TaskSetEdits {
     }
 
     private @Nullable Refused refusal(Service service, CreateTaskSet create) {
-        if (service.deployments().size() >= TaskSet.MOST) {
-            return invalid(TaskSet.MOST
+        if (service.deployments().size() >= TaskSet.MAX_PER_SERVICE) {
+            return invalid(TaskSet.MAX_PER_SERVICE
                     + " deployments exist on the service. Unable to create new TaskSet"
                     + " since this exceeds the maximum limit.");
         }
@@ -85,7 +85,7 @@ final class TaskSetEdits {
         var made =
                 Deployment.begin(create.number(), create.taskDefinition(), set, service.desiredCount(), edit.nowMillis);
         Service with = service.deploying(made);
-        put(made.desired() == 0 ? with : diary.computed(with, made));
+        put(made.desired() == 0 ? with : events.computed(with, made));
         stability.later(service.key(), made.number());
     }
 
@@ -164,15 +164,15 @@ final class TaskSetEdits {
     }
 
     /** Updates the stability status of an active service's task sets. */
-    Service settle(Service service) {
-        return stability.settle(service);
+    Service updateStability(Service service) {
+        return stability.update(service);
     }
 
     private Service changed(Service service, long number, TaskSet next) {
         Deployment before = Check.present(service.deployment(number), number);
         Deployment after = before.as(next, service.desiredCount(), edit.nowMillis);
         Service changed = service.changing(number, _ -> after);
-        return after.desired() == before.desired() || next.draining() ? changed : diary.computed(changed, after);
+        return after.desired() == before.desired() || next.draining() ? changed : events.computed(changed, after);
     }
 
     /** Plans that were made from what it was before no longer hold. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class TaskSetStability {
     private final Transaction edit;
-    private final ServiceEventWriter diary;
+    private final ServiceEventWriter events;
 
     /**
      * Those that this very command has made or deleted. As in ECS, they are STABILIZING at first: what becomes of them
@@ -32,7 +32,7 @@ final class TaskSetStability {
 
     TaskSetStability(Transaction edit, ServiceEventWriter events) {
         this.edit = edit;
-        this.diary = events;
+        this.events = events;
     }
 
     /** A set has been made or deleted. */
@@ -42,12 +42,12 @@ final class TaskSetStability {
     }
 
     /** Updates each task set of an active service, and the service's steady state. */
-    Service settle(Service service) {
+    Service update(Service service) {
         Service updated = service;
         for (Deployment each : service.deployments()) {
             TaskSet set = each.set();
             if (set != null && !fresh.contains(each.number())) {
-                updated = settled(updated, each, set);
+                updated = updateSet(updated, each, set);
             }
         }
         boolean steady = !updated.deployments().isEmpty()
@@ -56,10 +56,10 @@ final class TaskSetStability {
         if (steady == updated.steady()) {
             return updated;
         }
-        return steady ? diary.steady(updated.steady(true)) : updated.steady(false);
+        return steady ? events.steady(updated.steady(true)) : updated.steady(false);
     }
 
-    private Service settled(Service service, Deployment each, TaskSet set) {
+    private Service updateSet(Service service, Deployment each, TaskSet set) {
         if (set.draining()) {
             return each.tasks().alive() > 0 ? service : without(service, each);
         }
@@ -68,7 +68,7 @@ final class TaskSetStability {
             return service;
         }
         Service changed = service.changing(each.number(), it -> it.with(set.steady(steady, edit.nowMillis)));
-        return steady ? diary.steadySet(changed, each) : changed;
+        return steady ? events.steadySet(changed, each) : changed;
     }
 
     private static Service without(Service service, Deployment gone) {
@@ -80,7 +80,7 @@ final class TaskSetStability {
     private boolean isSteady(Service service, Deployment each) {
         return each.pending() == 0
                 && each.running() == each.desired()
-                && tasks(service, each).allMatch(this::isWell);
+                && tasks(service, each).allMatch(this::isHealthy);
     }
 
     private Stream<Task> tasks(Service service, Deployment set) {
@@ -93,7 +93,7 @@ final class TaskSetStability {
                 .filter(task -> task.deployment() == set.number());
     }
 
-    private boolean isWell(Task task) {
+    private boolean isHealthy(Task task) {
         return task.wanted()
                 && !task.lost()
                 && TaskHealth.isPassing(task)

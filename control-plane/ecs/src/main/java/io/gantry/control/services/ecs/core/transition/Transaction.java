@@ -313,11 +313,11 @@ final class Transaction implements Tx.Participant {
         return refused(Cause.CLUSTER_NOT_FOUND, "Cluster not found.");
     }
 
-    private void settle(ServiceKey key) {
+    private void updateStatus(ServiceKey key) {
         if (key.isDaemon()) {
-            managed().settle(key);
+            managed().finishDeletion(key);
         } else {
-            services.settle(key);
+            services.updateStatus(key);
         }
     }
 
@@ -325,7 +325,7 @@ final class Transaction implements Tx.Participant {
     @Override
     public void beforeCommit() {
         targetEvents.flush(services.events());
-        touchedServices.forEach(this::settle);
+        touchedServices.forEach(this::updateStatus);
         var dirty = new DirtyKeys(
                 Collections.unmodifiableSet(touchedServices),
                 Collections.unmodifiableSet(touchedWorkers),

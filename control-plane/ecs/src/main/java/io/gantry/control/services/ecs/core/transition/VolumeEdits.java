@@ -135,7 +135,7 @@ final class VolumeEdits {
         long delay = fenced || loss == null || !loss.wantsLease() ? 0 : loss.afterMillis();
         release(task, edit.nowMillis + delay);
         if (task.service() != null) {
-            edit.services().lookAgain(task.service(), delay);
+            edit.services().reconcileLater(task.service(), delay);
         }
     }
 

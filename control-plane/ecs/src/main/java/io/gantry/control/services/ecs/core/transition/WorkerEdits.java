@@ -139,7 +139,7 @@ final class WorkerEdits {
         edit.putWorker(AnnouncedRestart.afterConnection(edit.tx, worker)
                 .connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
         edit.touch(worker.id());
-        new LossEdits(edit).found(worker.id());
+        new LossEdits(edit).recover(worker.id());
         edit.fleet().changed(worker);
         return new EcsReply.Connected(edit.sequence);
     }
@@ -163,7 +163,7 @@ final class WorkerEdits {
         for (WorkerId id : set.workers()) {
             Worker worker = edit.workerRows().get(id);
             if (worker != null) {
-                edit.managed().claimed(worker);
+                edit.managed().clearInstanceStates(worker);
             }
             if (worker == null || worker.status() == Worker.Status.INACTIVE || worker.status() == set.status()) {
                 continue;
@@ -203,7 +203,7 @@ final class WorkerEdits {
                     "The instance has pending snapshots, or EBS volumes whose data is in no snapshot. Drain it and wait for the snapshots, delete the volumes, or use force.");
         }
         giveUpTasks(worker.id());
-        edit.managed().claimed(worker);
+        edit.managed().clearInstanceStates(worker);
         edit.putWorker(edit.worker(worker.id()).deregistered(edit.nowMillis));
         edit.fleet().left(worker);
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(-1));

@@ -34,7 +34,7 @@ class ImpairmentReporterTest {
                 world.log.state(),
                 world.log.ecs().realm().home(),
                 id,
-                MachineParts.health(List.of(part), world.time.nowMillis()));
+                InstanceStatuses.health(List.of(part), world.time.nowMillis()));
         world.time.advance(Duration.ofSeconds(1));
     }
 

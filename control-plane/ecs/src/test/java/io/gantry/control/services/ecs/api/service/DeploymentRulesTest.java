@@ -9,8 +9,9 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 class DeploymentRulesTest {
     @Test
     void aStoredServiceWithBothPercentagesAt100CanStillBeUpdated() {
-        DeploymentConfiguration stored =
-                DeploymentRules.standard().toBuilder().maximumPercent(100).build();
+        DeploymentConfiguration stored = DeploymentRules.defaultConfiguration().toBuilder()
+                .maximumPercent(100)
+                .build();
         var repeated = DeploymentConfiguration.builder()
                 .minimumHealthyPercent(100)
                 .maximumPercent(100)

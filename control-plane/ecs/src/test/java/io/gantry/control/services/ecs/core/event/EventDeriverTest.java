@@ -6,10 +6,10 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
-import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
-import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
-import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
-import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.DeploymentChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.ServiceAction;
+import io.gantry.control.services.ecs.core.event.EcsEvent.TaskChanged;
+import io.gantry.control.services.ecs.core.event.EcsEvent.WorkerChanged;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -29,20 +29,20 @@ class EventDeriverTest {
 
     /** What has happened since the question before. */
     private List<String> news() {
-        List<Happening> found = EventDeriver.between(told, lab.state());
+        List<EcsEvent> found = EventDeriver.between(told, lab.state());
         told = lab.state();
         return found.stream().map(EventDeriverTest::text).toList();
     }
 
-    private static String text(Happening happening) {
+    private static String text(EcsEvent happening) {
         return switch (happening) {
             case TaskChanged(var task) -> "task %d %s".formatted(task.version(), task.last());
             case WorkerChanged(var worker) -> "machine %d".formatted(worker.version());
-            case DeploymentMoved(var _, var deployment) ->
+            case DeploymentChanged(var _, var deployment) ->
                 deployment.rollout()
                         + ": "
                         + Objects.toString(deployment.rolloutReason()).replaceAll("\\d{19}", "N");
-            case ServiceActed acted ->
+            case ServiceAction acted ->
                 acted.action()
                         + (acted.reason() == null ? "" : ": " + acted.reason())
                         + (acted.tasks().isEmpty() ? "" : " of " + acted.tasks().size());

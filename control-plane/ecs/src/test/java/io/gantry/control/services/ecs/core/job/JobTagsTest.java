@@ -49,7 +49,7 @@ class JobTagsTest {
         "gantry:queue, :2"
     })
     void malformedValuesAreNamedWithTheirTags(String key, String value) {
-        assertThat(GantryTag.complaint(tag(key, value), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag(key, value), GantryTag.Place.TASK))
                 .contains("'" + value + "'")
                 .contains(key)
                 .contains("such as");
@@ -58,15 +58,15 @@ class JobTagsTest {
 
     @Test
     void goodValuesAndOtherTagsAreNotComplainedOf() {
-        assertThat(GantryTag.complaint(tag(JobTags.WAIT, "7d"), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag(JobTags.WAIT, "7d"), GantryTag.Place.TASK))
                 .isNull();
-        assertThat(GantryTag.complaint(tag(JobTags.TIMEOUT, "30d"), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag(JobTags.TIMEOUT, "30d"), GantryTag.Place.TASK))
                 .isNull();
-        assertThat(GantryTag.complaint(tag(JobTags.RETRIES, "10"), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag(JobTags.RETRIES, "10"), GantryTag.Place.TASK))
                 .isNull();
-        assertThat(GantryTag.complaint(tag(JobTags.QUEUE, "nightly_1-b:10000"), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag(JobTags.QUEUE, "nightly_1-b:10000"), GantryTag.Place.TASK))
                 .isNull();
-        assertThat(GantryTag.complaint(tag("team", "anything"), GantryTag.Place.TASK))
+        assertThat(GantryTag.validate(tag("team", "anything"), GantryTag.Place.TASK))
                 .isNull();
     }
 }

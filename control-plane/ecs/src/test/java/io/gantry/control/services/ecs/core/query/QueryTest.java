@@ -120,10 +120,10 @@ class QueryTest {
 
     @Test
     void aDayIsTheWholeDay() {
-        assertThat(Moment.of("1970-01-02").compareTo(86_400_000L)).isZero();
-        assertThat(Moment.of("1970-01-02").compareTo(2 * 86_400_000L - 1)).isZero();
-        assertThat(Moment.of("1970-01-02").compareTo(86_399_999L)).isPositive();
-        assertThat(Moment.of("1970-01-01T00:00:01Z").compareTo(1_999)).isZero();
+        assertThat(DateLiteral.of("1970-01-02").compareTo(86_400_000L)).isZero();
+        assertThat(DateLiteral.of("1970-01-02").compareTo(2 * 86_400_000L - 1)).isZero();
+        assertThat(DateLiteral.of("1970-01-02").compareTo(86_399_999L)).isPositive();
+        assertThat(DateLiteral.of("1970-01-01T00:00:01Z").compareTo(1_999)).isZero();
     }
 
     @ParameterizedTest

@@ -164,7 +164,7 @@ class LossTest {
 
     @Test
     void leasesEndWellBeforeTheirTasksAreLost() {
-        for (long after = DisconnectPolicy.SHORTEST_MILLIS; after < 600_000; after += 1_000) {
+        for (long after = DisconnectPolicy.MIN_DELAY_MILLIS; after < 600_000; after += 1_000) {
             assertThat(new DisconnectPolicy(after, false).leaseMillis())
                     .isPositive()
                     .isLessThanOrEqualTo(after - 3_500)
@@ -176,7 +176,7 @@ class LossTest {
     void tagsSayHowLongOrNever() {
         assertThat(DisconnectPolicy.parse("30s")).isEqualTo(30_000);
         assertThat(DisconnectPolicy.parse("5m")).isEqualTo(300_000);
-        assertThat(DisconnectPolicy.parse("24h")).isEqualTo(DisconnectPolicy.LONGEST_MILLIS);
+        assertThat(DisconnectPolicy.parse("24h")).isEqualTo(DisconnectPolicy.MAX_DELAY_MILLIS);
         assertThat(DisconnectPolicy.parse("never")).isEqualTo(DisconnectPolicy.NEVER);
         for (String wrong : List.of("9s", "25h", "", "30", "-30s", "1d", "Never", "999999999h")) {
             assertThat(DisconnectPolicy.parse(wrong)).as(wrong).isNull();

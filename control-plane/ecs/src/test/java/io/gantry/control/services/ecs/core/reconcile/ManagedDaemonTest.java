@@ -133,7 +133,7 @@ class ManagedDaemonTest {
         lab.apply(new InstanceCommand.DeregisterWorker(a, true));
         crew.converge();
         assertThat(crew.places()).containsExactly(b);
-        assertThat(lab.state().managed().posts().size()).isZero();
+        assertThat(lab.state().managed().instanceStates().size()).isZero();
     }
 
     @Test
@@ -337,7 +337,7 @@ class ManagedDaemonTest {
         seconds(11);
         crew.plan();
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
-        assertThat(lab.state().managed().posts().size()).isZero();
+        assertThat(lab.state().managed().instanceStates().size()).isZero();
     }
 
     @Test

@@ -300,7 +300,7 @@ class PreemptionTest {
         TaskId tagged = lab.started(lab.apply(tagged(small, worker, 7)));
         TaskId plain = lab.started(lab.apply(lab.run(small, worker, null)));
         assertThat(Priority.of(lab.state(), lab.task(tagged))).isEqualTo(7);
-        assertThat(Priority.of(lab.state(), lab.task(plain))).isEqualTo(Priority.USUAL);
+        assertThat(Priority.of(lab.state(), lab.task(plain))).isEqualTo(Priority.DEFAULT_PRIORITY);
         lab.observe(tagged, Status.STOPPED, 0);
     }
 }

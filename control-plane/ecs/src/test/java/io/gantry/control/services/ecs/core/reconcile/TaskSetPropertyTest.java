@@ -143,8 +143,8 @@ class TaskSetPropertyTest {
             for (Deployment each : lab.service().deployments()) {
                 Service lane = lab.service().lane(each);
                 ServiceTasks after = ServiceTasks.of(lab.state(), lane);
-                int had = ServiceTasks.of(before, lane).sound().size();
-                assertThat(after.sound().size()).isLessThanOrEqualTo(Math.max(had, each.desired()));
+                int had = ServiceTasks.of(before, lane).viable().size();
+                assertThat(after.viable().size()).isLessThanOrEqualTo(Math.max(had, each.desired()));
                 assertThat(after.alive())
                         .isLessThanOrEqualTo(
                                 Math.max(ServiceTasks.of(before, lane).alive(), lane.maximum()));

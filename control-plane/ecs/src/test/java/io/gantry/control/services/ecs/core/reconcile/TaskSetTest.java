@@ -268,7 +268,7 @@ class TaskSetTest {
 
     @Test
     void aServiceHasFiveSetsAtMost() {
-        for (int i = 0; i < TaskSet.MOST; i++) {
+        for (int i = 0; i < TaskSet.MAX_PER_SERVICE; i++) {
             sets.create(first, 0);
         }
         assertThat(refusal(sets.tryCreate(first, 0, null)).message())

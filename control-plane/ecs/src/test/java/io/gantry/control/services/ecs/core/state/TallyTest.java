@@ -15,11 +15,11 @@ class TallyTest {
     void itCountsAsAMapWould() {
         var random = new SplittableRandom(1);
         Map<String, Integer> expected = new HashMap<>();
-        Tally tally = Tally.of(Map.of());
+        NameCounts tally = NameCounts.of(Map.of());
         for (int i = 0; i < 10_000; i++) {
             String name = NAMES[random.nextInt(NAMES.length)];
             int more = random.nextInt(-expected.getOrDefault(name, 0), 4);
-            Tally before = tally;
+            NameCounts before = tally;
             Map<String, Integer> copy = Map.copyOf(tally);
             tally = tally.plus(name, more);
             assertThat(before).isEqualTo(copy);
@@ -29,6 +29,6 @@ class TallyTest {
             assertThat(tally.count(name)).isEqualTo(expected.getOrDefault(name, 0));
             assertThat(tally.get(name)).isEqualTo(expected.get(name));
         }
-        assertThat(Tally.of(expected)).isEqualTo(tally);
+        assertThat(NameCounts.of(expected)).isEqualTo(tally);
     }
 }
