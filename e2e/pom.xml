@@ -83,7 +83,7 @@
 
     <profiles>
         <profile>
-            <!-- The tests of stacks mostly wait for their clients to poll, so they run beside other tests.
+            <!-- The tests of stacks and managed services mostly wait, so they run beside other tests.
                  In other suites they cannot, because they restart the shared installation there. -->
             <id>default-suite</id>
             <activation>
@@ -102,8 +102,8 @@
                                     junit.jupiter.execution.parallel.enabled=true
                                     junit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL
                                     junit.jupiter.execution.parallel.config.strategy=fixed
-                                    junit.jupiter.execution.parallel.config.fixed.parallelism=3
-                                    junit.jupiter.execution.parallel.config.fixed.max-pool-size=3
+                                    junit.jupiter.execution.parallel.config.fixed.parallelism=4
+                                    junit.jupiter.execution.parallel.config.fixed.max-pool-size=4
                                 </configurationParameters>
                             </properties>
                         </configuration>

@@ -3,9 +3,9 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.Await;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -24,7 +24,7 @@ final class Databases {
     private static final String PRELUDE =
             "aws() { command aws --endpoint-url \"$AWS_ENDPOINT_URL\" \"$@\"; }; export AWS_DEFAULT_OUTPUT=text; ";
 
-    private static final Set<String> BUILT = new HashSet<>();
+    private static final Set<String> BUILT = ConcurrentHashMap.newKeySet();
 
     final SharedInstallation shared = SharedInstallation.get();
     final RdsClient rds;

@@ -8,6 +8,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import tools.jackson.databind.json.JsonMapper;
@@ -114,5 +115,13 @@ final class Functions {
                 .functions()
                 .forEach(each -> lambda.deleteFunction(r -> r.functionName(each.functionName())));
         sqs.listQueues().queueUrls().forEach(url -> sqs.deleteQueue(r -> r.queueUrl(url)));
+    }
+
+    void deleteRole() {
+        String name = "functions-" + tools.region;
+        try (IamClient iam = tools.shared.client(IamClient.builder(), 1, tools.region)) {
+            iam.detachRolePolicy(r -> r.roleName(name).policyArn("arn:aws:iam::aws:policy/AdministratorAccess"));
+            iam.deleteRole(r -> r.roleName(name));
+        }
     }
 }
