@@ -16,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Just enough of a control-plane node, over real sockets, to talk to one worker. */
+/** A minimal control-plane node that serves one worker over real sockets. */
 final class FakeNode implements AutoCloseable {
     static final String INSTANCE = "arn:aws:ecs:us-east-1:1:container-instance/demo/i1";
 
@@ -69,7 +69,7 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    /** Waits for the worker's next socket for work. */
+    /** Waits for the worker's next ACS connection. */
     ServerWebSocket connection() throws InterruptedException {
         return Check.present(sockets.poll(10, SECONDS), "connection");
     }

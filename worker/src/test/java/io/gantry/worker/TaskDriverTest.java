@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The driver with a disk that is full for a while and a clock that is set. */
+/** Tests the driver with a disk that is temporarily full and a clock that jumps. */
 @Tag("not-quick")
 final class TaskDriverTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:1:task/demo/t1";
@@ -204,7 +204,7 @@ final class TaskDriverTest {
         assertThat(reports).extracting(TaskReport::status).containsExactly(TaskStatus.RUNNING);
     }
 
-    /** A journal whose disk is full when we want it to be. */
+    /** A journal that simulates a full disk on demand. */
     private static final class Filling implements Journal {
         private final Journal real;
         private boolean full;

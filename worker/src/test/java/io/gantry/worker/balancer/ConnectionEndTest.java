@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each side receives when the other responds early, falls silent or closes. */
+/** Tests what each side receives when the other responds early, stalls or closes. */
 @Tag("not-quick")
 final class ConnectionEndTest {
     private static final int LARGE = 16 << 20;

@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Random runtimes, orders, restarts and answers; what must hold in every one of them. */
+/** Checks the agent's invariants under random runtime events, assignments, restarts and responses. */
 final class AgentPropertyTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing is lost, late or early because somebody sets the machine's clock. */
+/** Checks that a jump of the host's clock makes nothing late, early or lost. */
 final class ClockTest {
     private static final long HOURS = Duration.ofHours(5).toMillis();
     private final Scenario scenario = new Scenario();

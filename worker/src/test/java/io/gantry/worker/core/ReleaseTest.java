@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What follows for the machine and the control plane when containers end or begin again. */
+/** Tests what the agent releases and reports when containers exit or restart. */
 final class ReleaseTest {
     private final Scenario scenario = new Scenario();
 

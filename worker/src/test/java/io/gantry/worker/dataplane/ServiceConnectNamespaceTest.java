@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Service Connect in the network namespace of a task of the process engine. */
+/** Tests Service Connect in the network namespace of a task of the process runtime. */
 @Tag("slow")
 final class ServiceConnectNamespaceTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/t1";

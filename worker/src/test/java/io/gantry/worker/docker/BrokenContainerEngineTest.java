@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of orders and of containers while the engine hangs, fails, forgets or comes back. */
+/** Tests the runtime while the container engine hangs, fails, loses containers or recovers. */
 @Tag("not-quick")
 final class BrokenContainerEngineTest {
     private static final ContainerKey KEY = new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/t1", "web");
@@ -67,9 +67,9 @@ final class BrokenContainerEngineTest {
         return Check.present(runtime, "runtime");
     }
 
-    private void connect(Duration patience) {
+    private void connect(Duration timeout) {
         runtime = DockerRuntime.connect(
-                engine().client(patience),
+                engine().client(timeout),
                 new DockerSettings("me", "demo", PullBehavior.DEFAULT),
                 InjectedEnvironment.NONE,
                 ContainerNeeds.NONE,

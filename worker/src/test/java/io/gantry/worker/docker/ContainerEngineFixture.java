@@ -48,8 +48,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A runtime on the engine of this machine, with an image of small tools. Whatever a test leaves on the engine is
- * removed after it.
+ * A runtime on this machine's container engine, with an image of small tools. Removes what a test created there after
+ * the test.
  */
 final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallback {
     static final String IMAGE = "gantry-test/tools:1";
@@ -176,7 +176,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
         return PauseContainers.NAME.equals(container.getLabels().get(DockerLabels.CONTAINER_NAME));
     }
 
-    /** Skips a test of something that this engine does not have. */
+    /** Skips the test if the container engine lacks this log driver. */
     void assumeLogDriver(String name) {
         assumeTrue(
                 runtime().capabilities().contains("com.amazonaws.ecs.capability.logging-driver." + name),
@@ -233,7 +233,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
         }
     }
 
-    /** The first event of a kind, which is then forgotten. */
+    /** Removes and returns the first matching event. */
     <T extends AgentEvent> T next(Class<T> type, Predicate<T> wanted) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         synchronized (events) {
@@ -295,7 +295,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
         return next(AgentEvent.Exited.class, one -> one.key().equals(key(container)));
     }
 
-    /** What a container wrote that has run to its end. */
+    /** Runs a container until it exits, and returns its output. */
     String output(AcsTask task, AcsContainer container) throws InterruptedException {
         RuntimeFacts facts = start(task, container);
         AgentEvent.Exited end = exited(container);
@@ -356,7 +356,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
         }
     }
 
-    /** Waits until something outside of our events holds. */
+    /** Polls a condition that no event signals. */
     static void until(String what, Callable<Boolean> condition) {
         Await.seconds(TIMEOUT_SECONDS).everyMillis(20).until(what, condition);
     }

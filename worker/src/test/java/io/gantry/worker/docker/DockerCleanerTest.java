@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What other lives left over on the engine of this machine. */
+/** Tests the removal of what earlier worker processes left on this machine's container engine. */
 @Tag("docker")
 final class DockerCleanerTest {
     private static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/";

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against the engine of this machine; without one these tests fail and say so. */
+/** Tests the runtime on this machine's container engine; fails with a message if there is none. */
 @Tag("docker")
 public final class DockerRuntimeTest {
     private static final String IMAGE = "gantry-test/busybox:1";
@@ -233,9 +233,9 @@ public final class DockerRuntimeTest {
             client.killContainerCmd(facts.runtimeId()).withSignal("SIGTERM").exec();
         }
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(4);
-        try (DockerRuntime stranger = DockerRuntime.connect(
+        try (DockerRuntime otherWorker = DockerRuntime.connect(
                 new DockerSettings("somebody-else", "demo", PullBehavior.DEFAULT), InjectedEnvironment.NONE, _ -> {})) {
-            assertThat(stranger.adopt()).isEmpty();
+            assertThat(otherWorker.adopt()).isEmpty();
         }
     }
 

@@ -59,8 +59,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Containers of a real engine ask the worker at the address that the SDKs know. Needs an engine, and root; without them
- * these tests fail and say so.
+ * Tests real containers that call the worker's endpoints at the address that the SDKs use. Needs a container engine and
+ * root, and fails with a message without them.
  */
 @Tag("docker")
 final class EndpointsInContainersTest {

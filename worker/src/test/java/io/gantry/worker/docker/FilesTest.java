@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a container sees in its file system, and what is left of it afterwards. */
+/** Tests a container's file system and volumes, and what remains of them afterwards. */
 @Tag("docker")
 final class FilesTest {
     @RegisterExtension

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The engine asks a container for its health as the task definition says. */
+/** Checks that the container engine runs the health check of the task definition. */
 @Tag("docker")
 final class HealthTest {
     private static final String SECOND = "1000000000";

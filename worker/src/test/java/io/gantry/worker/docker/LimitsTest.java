@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A container reads its own limits. */
+/** Checks resource limits by reading them inside the container. */
 @Tag("docker")
 final class LimitsTest {
     private static final long MIB = 1L << 20;

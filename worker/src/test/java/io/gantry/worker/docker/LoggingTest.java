@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a container writes arrives where its log driver sends it. */
+/** Checks that a container's output reaches the destination of its log driver. */
 @Tag("docker")
 final class LoggingTest {
     private static final int LIMIT_MILLIS = 20_000;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Whose processes and whose shared memory a container sees. */
+/** Tests the PID and IPC namespaces of containers. */
 @Tag("docker")
 final class NamespacesTest {
     private static final String OWN = "for n in pid ipc; do readlink /proc/self/ns/$n; done";

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** How a container is reached, and what it knows of others. */
+/** Tests the port mappings, name resolution and network settings of containers. */
 @Tag("docker")
 final class NetworkTest {
     @RegisterExtension
@@ -168,8 +168,8 @@ final class NetworkTest {
         String first = engine.create(task, container);
         int taken = plannedPort(first, 8001);
         RuntimeFacts facts;
-        try (ServerSocket thief = new ServerSocket(taken)) {
-            assertThat(thief.isBound()).isTrue();
+        try (ServerSocket occupant = new ServerSocket(taken)) {
+            assertThat(occupant.isBound()).isTrue();
             engine.runtime().start(new AgentAction.Start(engine.key(container), first));
             facts = engine.next(AgentEvent.Started.class).facts();
         }

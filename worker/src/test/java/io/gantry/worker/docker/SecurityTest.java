@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who a container is and what it may do. */
+/** Tests the user and the privileges of containers. */
 @Tag("docker")
 final class SecurityTest {
     private static final String CAPABILITIES = "grep CapEff /proc/self/status | cut -f2";
@@ -60,14 +60,14 @@ final class SecurityTest {
 
     @Test
     void capabilitiesAreAddedAndDropped() throws Exception {
-        AcsContainer usual = shell("a", CAPABILITIES).build();
+        AcsContainer defaults = shell("a", CAPABILITIES).build();
         AcsContainer changed = shell("b", CAPABILITIES)
                 .dockerConfig(hostConfig("{\"CapAdd\":[\"SYS_TIME\"],\"CapDrop\":[\"CHOWN\"]}"))
                 .build();
         AcsContainer none = shell("c", CAPABILITIES)
                 .dockerConfig(hostConfig("{\"CapDrop\":[\"ALL\"]}"))
                 .build();
-        long before = bits(engine.output(usual));
+        long before = bits(engine.output(defaults));
 
         // CAP_CHOWN is number 0, CAP_SYS_TIME number 25.
         assertThat(before & 1).isOne();
@@ -103,10 +103,10 @@ final class SecurityTest {
         AcsContainer changed = shell("a", read)
                 .dockerConfig(hostConfig("{\"SecurityOpt\":[\"no-new-privileges\"," + "\"seccomp=unconfined\"]}"))
                 .build();
-        AcsContainer usual = shell("b", read).build();
+        AcsContainer defaults = shell("b", read).build();
 
         assertThat(engine.output(changed).lines()).containsExactly("1", "0");
-        assertThat(engine.output(usual).lines()).containsExactly("0", "2");
+        assertThat(engine.output(defaults).lines()).containsExactly("0", "2");
     }
 
     @Test

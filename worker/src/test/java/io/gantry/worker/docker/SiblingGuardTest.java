@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guard of a worker that is a container itself. */
+/** Tests the lease guard of a worker that itself runs in a container. */
 @Tag("docker")
 final class SiblingGuardTest {
     private static final long LEASE_MILLIS = 3_000;

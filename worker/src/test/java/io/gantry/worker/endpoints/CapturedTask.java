@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** The task of which Amazon's agent was asked when its answers were recorded. */
+/** The task for which the responses of Amazon's agent were recorded. */
 final class CapturedTask {
     static final String ARN = "arn:aws:ecs:us-east-1:123456789012:task/demo/00000000000000000000000000000001";
     static final String WEB = "8e1b3ff182a786a55fc8e120192ca9e5f031cdd639dea6b5ed4d7d1f07513594";
@@ -130,12 +130,12 @@ final class CapturedTask {
                 new RuntimeFacts.Details(created, started, labels, mounts, null));
     }
 
-    private static LocalContainer container(AcsContainer spec, RuntimeFacts facts, HealthCheckResult checkup) {
+    private static LocalContainer container(AcsContainer spec, RuntimeFacts facts, HealthCheckResult health) {
         return new LocalContainer(
                 spec,
                 Phase.RUNNING,
                 new Run(facts.runtimeId(), facts, true, null, null, 0),
-                checkup,
+                health,
                 null,
                 new LocalContainer.Acknowledged(TaskStatus.RUNNING, null, List.of()),
                 null,

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Asked as containers ask; what Amazon's agent answered is in answers.txt. */
+/** Sends requests as containers do; {@code answers.txt} has the responses of Amazon's agent. */
 @Tag("not-quick")
 class EndpointServerTest {
     private static final String INSTANCE =

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
-/** Nodes of a control plane that answer as they are told to, or not at all. */
+/** Fake control-plane nodes that return configured responses, or none. */
 final class FakeEcs implements Transport {
     final List<Call> calls = new CopyOnWriteArrayList<>();
     final Map<String, HttpAnswer> answers = new ConcurrentHashMap<>();
@@ -31,9 +31,9 @@ final class FakeEcs implements Transport {
         }
         String operation = headers.getOrDefault("x-amz-target", "").replaceFirst(".*\\.", "");
         calls.add(new Call(operation, AcsJson.mapper().readTree(body), Map.copyOf(headers)));
-        HttpAnswer told = answers.get(operation);
-        if (told != null) {
-            answer.accept(told);
+        HttpAnswer configured = answers.get(operation);
+        if (configured != null) {
+            answer.accept(configured);
         }
     }
 

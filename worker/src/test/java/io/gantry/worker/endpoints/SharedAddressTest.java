@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several workers of a machine and one address, in earnest but for the time between looks. */
+/** Tests workers on one host that share an address; only the polling interval differs from production. */
 @Tag("not-quick")
 class SharedAddressTest {
     private static final String ADDRESS = "127.0.0.77";
@@ -104,8 +104,8 @@ class SharedAddressTest {
 
     @Test
     void whatOthersServeThereIsLeftAlone() throws Exception {
-        var stranger = new HttpFront(vertx, _ -> Reply.notFound(), null, "t");
-        var server = stranger.listen(ADDRESS, port);
+        var foreign = new HttpFront(vertx, _ -> Reply.notFound(), null, "t");
+        var server = foreign.listen(ADDRESS, port);
         SharedAddress address = address("gantry 1", plain());
         address.begin();
         assertThat(address.available()).isFalse();
@@ -128,8 +128,8 @@ class SharedAddressTest {
     @Test
     void aListenerThatIsNotReachedGivesUp() throws Exception {
         int unreached = freePort();
-        var stranger = new HttpFront(vertx, _ -> Reply.notFound(), null, "t");
-        var server = stranger.listen(ADDRESS, port);
+        var foreign = new HttpFront(vertx, _ -> Reply.notFound(), null, "t");
+        var server = foreign.listen(ADDRESS, port);
         SharedAddress address = address("gantry 1", () -> Machine.Preparation.listen(unreached));
         address.begin();
         assertThat(address.available()).isFalse();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The lease in its file, and the guard that acts on it. */
+/** Tests the lease file, and the guard that enforces it. */
 @Tag("not-quick")
 final class FenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The awslogs driver on a real runtime; subclasses choose the engine. */
+/** Tests the awslogs driver on a real runtime, which subclasses choose. */
 public abstract class AwsLogsRuntimeTest {
     private final FakeLogs server = new FakeLogs();
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Services that answer only to requests signed with the one key they know. */
+/** Fake AWS services that accept only requests signed with one known key. */
 final class FakeAws implements AutoCloseable {
     static final String KEY = "AKIDEXAMPLE";
     static final String SECRET = "hush";
@@ -42,7 +42,7 @@ final class FakeAws implements AutoCloseable {
     }
 
     /**
-     * What is said to a request.
+     * Sets the response to a request.
      *
      * @param request a path as it is sent, or the target of an operation
      */
@@ -51,7 +51,7 @@ final class FakeAws implements AutoCloseable {
         return this;
     }
 
-    /** The next so many requests fail in a way that passes. */
+    /** Fails this number of following requests with a transient error. */
     void fail(int times) {
         failures.set(times);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes the host h2 under its worker, as firewalls, engines and network managers do. */
+/** Changes the host h2 under its worker, as firewalls, container engines and network managers do. */
 @Tag("slow")
 class HostRepairTest {
     private static final Rule ALL = new Rule(-1, -1, -1, "0.0.0.0/0", null);

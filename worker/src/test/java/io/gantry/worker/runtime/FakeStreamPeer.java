@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@link StreamPeer} that a test plays: it types, reads as fast as it likes, and leaves. */
+/** A {@link StreamPeer} whose input, reading pace and disconnection the test controls. */
 public final class FakeStreamPeer implements StreamPeer {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
@@ -126,7 +126,7 @@ public final class FakeStreamPeer implements StreamPeer {
         return stderr.toString(StandardCharsets.UTF_8);
     }
 
-    /** Until the output so far is as wanted. */
+    /** Waits until the output so far satisfies the condition. */
     public synchronized void awaitStdout(Predicate<String> wanted) throws InterruptedException {
         long end = System.nanoTime() + TIMEOUT_NANOS;
         while (!wanted.test(stdout())) {
@@ -138,7 +138,7 @@ public final class FakeStreamPeer implements StreamPeer {
         }
     }
 
-    /** Until somebody waits for this end to read. */
+    /** Waits until a writer is blocked because this peer does not read. */
     public synchronized void awaitWaiting() throws InterruptedException {
         while (!waited) {
             wait(TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A worker that only remembers what it was told. */
+/** Records the calls that a session makes to the worker. */
 final class FakeTasks implements WorkerTasks {
     final List<AcsTask> assigned = new ArrayList<>();
     final List<GantryStreamMessage> streams = new ArrayList<>();

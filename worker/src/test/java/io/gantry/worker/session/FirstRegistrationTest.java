@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A worker that is there before the cluster is. */
+/** Tests a worker that starts before its cluster exists. */
 final class FirstRegistrationTest {
     private static final HttpAnswer NO_CLUSTER =
             new HttpAnswer(400, "{\"__type\":\"ClusterNotFoundException\",\"message\":\"Cluster not found.\"}");

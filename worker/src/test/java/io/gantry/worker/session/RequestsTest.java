@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What Amazon's agent sends in the same situation. */
+/** Compares the worker's requests with those that Amazon's agent sends in the same situation. */
 final class RequestsTest {
 
     private static JsonNode bindings(PortBinding... bindings) {
@@ -25,10 +25,10 @@ final class RequestsTest {
 
     @Test
     void aRangeIsToldAsARange() {
-        JsonNode told = bindings(
+        JsonNode reported = bindings(
                 PortBinding.range("0.0.0.0", PortRange.parse("8000-8002"), PortRange.parse("40000-40002"), "udp"));
 
-        assertThat(told.toString())
+        assertThat(reported.toString())
                 .isEqualTo("[{\"bindIP\":\"0.0.0.0\",\"containerPortRange\":\"8000-8002\","
                         + "\"hostPortRange\":\"40000-40002\",\"protocol\":\"udp\"}]");
     }

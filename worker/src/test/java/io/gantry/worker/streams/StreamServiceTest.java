@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The worker's end over real sockets; node, client and containers are played by the test. */
+/** Tests the worker's end of streams over real sockets, with a fake node, client and containers. */
 final class StreamServiceTest {
     private static final String TASK = "arn:aws:ecs:us-east-1:1:task/demo/t1";
     private static final byte[] PART = new byte[32 << 10];

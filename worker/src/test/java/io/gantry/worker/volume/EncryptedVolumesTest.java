@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of an encrypted volume, on dm-crypt if this machine has it. */
+/** Tests the lifecycle of an encrypted volume, on dm-crypt if this machine has it. */
 @Tag("not-quick")
 class EncryptedVolumesTest {
     private static final VolumeKey KEY = new VolumeKey("vol-1", 1);

@@ -18,9 +18,9 @@ class ResticErrorsTest {
         "1m2.5s, EOF, true",
         "952.5ms, dial tcp 127.0.0.1:1: connect: connection refused, true"
     })
-    void onlyShortRetriesAtANodeThatIsReachableAreAwaited(String delay, String cause, boolean hopeless) {
+    void onlyShortRetriesAtANodeThatIsReachableAreAwaited(String delay, String cause, boolean permanent) {
         String line = "Save(<data/0a1b2c3d4e>) returned error, retrying after " + delay + ": " + cause;
-        assertThat(ResticErrors.isHopelessRetry(line)).isEqualTo(hopeless);
+        assertThat(ResticErrors.isHopelessRetry(line)).isEqualTo(permanent);
     }
 
     @Test

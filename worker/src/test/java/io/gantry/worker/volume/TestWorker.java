@@ -145,8 +145,8 @@ final class TestWorker implements AutoCloseable {
     void stop(String task) {
         state = agent.step(state, new AgentEvent.Assigned(AcsTask.stop(arn(task))), 0)
                 .state();
-        var calledOff = new AgentEvent.Cancelled(new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
-        state = agent.step(state, calledOff, 0).state();
+        var cancelled = new AgentEvent.Cancelled(new ContainerKey(arn(task), "main"), AgentEvent.Stage.START);
+        state = agent.step(state, cancelled, 0).state();
         volumes.release();
     }
 

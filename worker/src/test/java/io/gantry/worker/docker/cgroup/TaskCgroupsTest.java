@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written for the kernel, and what systemd is asked for. */
+/** Tests the cgroup files that are written, and the calls to systemd. */
 final class TaskCgroupsTest {
     private static final TaskLimits LIMITS = new TaskLimits(0.25, 256, 64 << 20, 99);
     private static final TaskLimits NONE = new TaskLimits(0, 2, 0, 0);

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Speaks as much of an engine's language as a test needs, and may fall silent or cut a stream. */
+/** Implements the part of the Docker Engine API that tests need; it can hang or close its event streams. */
 public final class FakeContainerEngine implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -28,7 +28,7 @@ public final class FakeContainerEngine implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile boolean silent;
 
-    /** What is said to a request. */
+    /** The response to a request. */
     public interface Answer {
         void to(HttpExchange exchange) throws IOException, InterruptedException;
     }
@@ -61,12 +61,12 @@ public final class FakeContainerEngine implements AutoCloseable {
         };
     }
 
-    /** Takes the request and says nothing. */
+    /** Accepts the request and never responds. */
     public Answer silence() {
         return _ -> closing.await();
     }
 
-    /** From now on, or not any more, every request is taken and none is answered. */
+    /** Sets whether all requests are accepted and left unanswered. */
     public void silent(boolean isSilent) {
         silent = isSilent;
     }
@@ -90,7 +90,7 @@ public final class FakeContainerEngine implements AutoCloseable {
         closing.await();
     }
 
-    /** Tells an event to all who listen. */
+    /** Sends an event to all listeners. */
     public void emitEvent(String json) {
         for (OutputStream listener : listeners) {
             try {
@@ -102,7 +102,7 @@ public final class FakeContainerEngine implements AutoCloseable {
         }
     }
 
-    /** Cuts the streams of events, as an engine does that ends. */
+    /** Closes the event streams, as a container engine does when it exits. */
     public void cutEvents() throws IOException {
         for (OutputStream listener : listeners) {
             listener.close();
@@ -122,11 +122,11 @@ public final class FakeContainerEngine implements AutoCloseable {
         return "tcp://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** A client that waits for ordinary answers no longer than {@code patience}. */
-    public DockerClient client(Duration patience) {
+    /** A client whose non-streaming calls time out after {@code timeout}. */
+    public DockerClient client(Duration timeout) {
         return DockerConnection.open(address(), (method, path) -> {
-            CallLimit usual = CallLimit.of(method, path);
-            return usual.streams() ? usual : new CallLimit(patience, usual.transition(), false);
+            CallLimit defaults = CallLimit.of(method, path);
+            return defaults.streams() ? defaults : new CallLimit(timeout, defaults.transition(), false);
         });
     }
 

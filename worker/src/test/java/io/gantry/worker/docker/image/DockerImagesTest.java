@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real pulls of the engine of this machine from a registry of our own. */
+/** Tests real pulls by this machine's container engine from a test registry. */
 @Tag("docker")
 final class DockerImagesTest {
     private static final DockerImages.LoginSource NO_LOGIN = () -> null;
@@ -152,7 +152,7 @@ final class DockerImagesTest {
         assertThat(registry().manifestsAsked()).isEqualTo(asked);
 
         // What is here, but was not pulled by this worker, is pulled.
-        ImageSettings stranger = new ImageSettings(
+        ImageSettings otherWorker = new ImageSettings(
                 directory.resolve("others.json"),
                 ContainerEngineAuth.NONE,
                 Duration.ofMinutes(1),
@@ -161,7 +161,7 @@ final class DockerImagesTest {
                 1,
                 Duration.ofMillis(1),
                 ImageSettings.Cleanup.defaults());
-        images(PullBehavior.ONCE, stranger).provide(image, NO_LOGIN, SHARED);
+        images(PullBehavior.ONCE, otherWorker).provide(image, NO_LOGIN, SHARED);
         assertThat(registry().manifestsAsked()).isGreaterThan(asked);
     }
 
@@ -221,9 +221,9 @@ final class DockerImagesTest {
                 ContainerEngineAuth.Type.DOCKER,
                 "{\"http://%s\":{\"username\":\"joe\",\"password\":\"hush\"}}"
                         .formatted(registry().host()));
-        ImageSettings usual = settings(1, Duration.ofMinutes(1));
+        ImageSettings defaults = settings(1, Duration.ofMinutes(1));
         ImageSettings settings = new ImageSettings(
-                null, auth, usual.inactivity(), usual.limit(), 1, 1, usual.firstPause(), usual.cleanup());
+                null, auth, defaults.inactivity(), defaults.limit(), 1, 1, defaults.firstPause(), defaults.cleanup());
 
         assertThat(images(PullBehavior.DEFAULT, settings).provide(image("secret:1"), NO_LOGIN, SHARED))
                 .isEqualTo(digest);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which tasks get the engine's copy of an image that they cannot pull. */
+/** Tests which tasks may use the container engine's cached copy of an image that they cannot pull. */
 final class ImageAccessTest {
     private static final String PULL = "POST /images/create";
     private static final String ID = "sha256:" + "a".repeat(64);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Names of images, what is remembered of them, and who logs in for them. */
+/** Tests image names, the record of pulled images, and registry logins. */
 final class ImageNameTest {
 
     @ParameterizedTest

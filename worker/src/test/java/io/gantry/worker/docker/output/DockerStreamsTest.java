@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against the engine of this machine; without one these tests fail and say so. */
+/** Tests streams on this machine's container engine; fails with a message if there is none. */
 @Tag("docker")
 final class DockerStreamsTest {
     private static final String IMAGE = "gantry-test/busybox:1";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With files as kernels write them, of both versions of control groups. */
+/** Reads usage from files in the formats of cgroup v1 and v2. */
 final class KernelUsageTest {
     private static final String ID = "7364d8f0fc55e6e7ec39caed377a619ea9132970b29edaade3f176b74fa9099b";
     private static final String NETWORK = """

@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A log in memory, with faults. */
+/** An in-memory log with fault injection. */
 public final class LocalLog extends MemoryLog {
     private final Queue<Command> before = new ArrayDeque<>();
 
@@ -26,7 +26,7 @@ public final class LocalLog extends MemoryLog {
         this(clock, State.EMPTY);
     }
 
-    /** A log that goes on from a state. */
+    /** Starts from an existing state. */
     public LocalLog(Clock clock, State state) {
         super(clock, state);
     }
@@ -41,7 +41,7 @@ public final class LocalLog extends MemoryLog {
         leading = now;
     }
 
-    /** Somebody else's command, which gets in before the next one that is submitted. */
+    /** Applies a competing command just before the next one that is submitted. */
     public void squeezeIn(Command command) {
         before.add(command);
     }

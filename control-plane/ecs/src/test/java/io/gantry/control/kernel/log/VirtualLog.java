@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A log and its only replica in virtual time: commands take a while, and may be made to fail. */
+/** A log and its only replica in virtual time; commands are delayed, and can be made to fail. */
 public final class VirtualLog implements CommandLog, Replica {
     private static final Duration DELAY = Duration.ofMillis(3);
 
@@ -34,7 +34,7 @@ public final class VirtualLog implements CommandLog, Replica {
         return applied;
     }
 
-    /** From now on commands are lost, or no longer. */
+    /** Sets whether submitted commands are lost. */
     public void fail(boolean now) {
         failing = now;
     }

@@ -1,6 +1,6 @@
 /**
- * A log for tests of whatever proposes commands. It has one node and never fails unless told to. Start with
- * {@link io.gantry.control.kernel.log.LocalLog}.
+ * Provides single-node logs for tests of code that proposes commands. They fail only when a test injects a fault. Start
+ * with {@link io.gantry.control.kernel.log.LocalLog}.
  */
 @NullMarked
 package io.gantry.control.kernel.log;

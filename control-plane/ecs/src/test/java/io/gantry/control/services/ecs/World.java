@@ -38,7 +38,9 @@ import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
-/** A node's surroundings in virtual time, with a cluster and a task definition in it. */
+/**
+ * A log and a live store in virtual time, with one cluster and one task definition, for tests of loops and sessions.
+ */
 public final class World {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
@@ -110,7 +112,7 @@ public final class World {
                 ""));
     }
 
-    /** The agent of a task reports it. */
+    /** Reports a task's status as its agent would. */
     public void observe(TaskId task, Task.Status status) {
         log.apply(new TaskCommand.ObserveTasks(List.of(observation(task, status))));
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.eventbridge.model.EventBus;
+import software.amazon.awssdk.services.eventbridge.model.InputTransformer;
 import software.amazon.awssdk.services.eventbridge.model.Rule;
 import software.amazon.awssdk.services.eventbridge.model.RuleState;
 import software.amazon.awssdk.services.eventbridge.model.Tag;
@@ -103,14 +104,13 @@ final class RulesTest extends RulesFixture {
 
     @Test
     void anEventRunsATaskWithTransformedInput() {
-        rule(
-                SHOP,
-                job("ecs:RunTask")
-                        .inputTransformer(
-                                t -> t.inputPathsMap(Map.of("who", "$.detail.who[0]"))
-                                        .inputTemplate(
-                                                json(
-                                                        "{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}"))));
+        String template =
+                json("{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}");
+        var transformer = InputTransformer.builder()
+                .inputPathsMap(Map.of("who", "$.detail.who[0]"))
+                .inputTemplate(template)
+                .build();
+        rule(SHOP, job("ecs:RunTask").inputTransformer(transformer));
         put("shop", "{'who':['a\\'b']}");
         put("other", "{}");
         pass(2);

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** When a node renews the lease of a worker, and when it does not. */
+/** Tests when a node renews a worker's lease. */
 class LeaseTest {
     private final World world = new World();
     private final Sessions sessions = new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");

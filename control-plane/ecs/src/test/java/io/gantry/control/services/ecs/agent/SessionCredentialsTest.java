@@ -67,9 +67,9 @@ class SessionCredentialsTest extends SessionFixture {
         open();
         TaskId task = world.run(worker, withRoles(), null);
         world.time.settle();
-        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
-        RoleCredentials application = Check.present(told.roleCredentials(), "application");
-        RoleCredentials execution = Check.present(told.executionRoleCredentials(), "execution");
+        AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        RoleCredentials application = Check.present(payload.roleCredentials(), "application");
+        RoleCredentials execution = Check.present(payload.executionRoleCredentials(), "execution");
         assertThat(application.roleArn()).isEqualTo(ROLE);
         assertThat(execution.roleArn()).isEqualTo("arn:aws:iam::123456789012:role/pull");
         assertThat(application.credentialsId()).isNotEqualTo(execution.credentialsId());
@@ -89,11 +89,11 @@ class SessionCredentialsTest extends SessionFixture {
                 .build();
         world.run(worker, withRoles(), overrides);
         world.time.settle();
-        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
-        assertThat(told.roleCredentials())
+        AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        assertThat(payload.roleCredentials())
                 .extracting(RoleCredentials::roleArn)
                 .isEqualTo("arn:aws:iam::123456789012:role/other");
-        assertThat(told.executionRoleCredentials())
+        assertThat(payload.executionRoleCredentials())
                 .extracting(RoleCredentials::roleArn)
                 .isEqualTo("arn:aws:iam::123456789012:role/x");
     }
@@ -106,18 +106,18 @@ class SessionCredentialsTest extends SessionFixture {
         world.run(worker);
         world.time.settle();
         world.observe(task, Status.RUNNING);
-        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
         agent.received.clear();
         open();
         assertThat(pushes())
                 .extracting(IAMRoleCredentialsMessage::roleType)
                 .containsExactly("TaskApplication", "TaskExecution");
         assertThat(pushes())
-                .allSatisfy(push -> assertThat(push.taskArn()).isEqualTo(told.arn()))
+                .allSatisfy(push -> assertThat(push.taskArn()).isEqualTo(payload.arn()))
                 .extracting(push -> push.roleCredentials().credentialsId())
                 .containsExactly(
-                        Check.present(told.roleCredentials(), "application").credentialsId(),
-                        Check.present(told.executionRoleCredentials(), "execution")
+                        Check.present(payload.roleCredentials(), "application").credentialsId(),
+                        Check.present(payload.executionRoleCredentials(), "execution")
                                 .credentialsId());
     }
 
@@ -149,12 +149,12 @@ class SessionCredentialsTest extends SessionFixture {
         TaskId task = world.run(worker, withRoles(), null);
         world.time.settle();
         world.observe(task, Status.RUNNING);
-        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
 
         for (int minutes = 0; minutes < 7 * 60; minutes += 5) {
             live(session, Duration.ofMinutes(5));
             RoleCredentials held = pushes().isEmpty()
-                    ? told.roleCredentials()
+                    ? payload.roleCredentials()
                     : pushes().getLast().roleCredentials();
             assertThat(Instant.parse(held.expiration()))
                     .isAfter(world.time.now().plus(Duration.ofHours(3).plusMinutes(15)));
@@ -167,8 +167,8 @@ class SessionCredentialsTest extends SessionFixture {
         open();
         world.run(worker, withRoles(), null);
         world.time.settle();
-        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
-        RoleCredentials old = told.roleCredentials();
+        AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        RoleCredentials old = payload.roleCredentials();
         var callers = new Callers(world.log, world.time, List.of());
         String rootId = world.log.state().realm().rootKey().id();
 
@@ -181,7 +181,8 @@ class SessionCredentialsTest extends SessionFixture {
             assertThat(pushes())
                     .extracting(push -> push.roleCredentials().credentialsId())
                     .containsExactly(
-                            old.credentialsId(), told.executionRoleCredentials().credentialsId());
+                            old.credentialsId(),
+                            payload.executionRoleCredentials().credentialsId());
         }
 
         RoleCredentials fresh = pushes().getFirst().roleCredentials();

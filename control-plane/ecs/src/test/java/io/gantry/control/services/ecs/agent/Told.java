@@ -17,18 +17,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What agents are told of tasks, for tests of where it comes from. */
+/** Builds the task payloads that a session would send to an agent. */
 public final class Told {
 
     private Told() {}
 
-    /** The order to run a task, but for the secrets in it. */
+    /** The payload that runs a task, without its secrets. */
     public static AcsTask of(ClusterState state, Task task) {
-        InstallationIdentity realm = Check.present(state.realm(), "realm");
+        InstallationIdentity identity = Check.present(state.realm(), "realm");
         var row = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
-        TaskRoles roles = TaskRoles.of(TaskRoles.issuedFor(state, task, row), RoleKeys.of(realm), Instant.EPOCH);
-        return new Payloads(realm)
-                .run(task, LogDefaults.of(state, realm, row), state.imageDigests(task))
+        TaskRoles roles = TaskRoles.of(TaskRoles.issuedFor(state, task, row), RoleKeys.of(identity), Instant.EPOCH);
+        return new Payloads(identity)
+                .run(task, LogDefaults.of(state, identity, row), state.imageDigests(task))
                 .withCredentials(named(roles.application()), named(roles.execution()));
     }
 
@@ -37,9 +37,10 @@ public final class Told {
         WorkerStates states = WorkerStates.of(state, worker);
         var orders = new TaskOrderTracker();
         orders.markAllDirty(states.alive().toList());
-        var told = new TreeMap<TaskId, String>();
-        orders.next(states).forEach(task -> told.put(task.id(), task.desired().name()));
-        return told;
+        var statuses = new TreeMap<TaskId, String>();
+        orders.next(states)
+                .forEach(task -> statuses.put(task.id(), task.desired().name()));
+        return statuses;
     }
 
     private static AcsTask.@Nullable RoleCredentials named(AcsTask.@Nullable RoleCredentials issued) {

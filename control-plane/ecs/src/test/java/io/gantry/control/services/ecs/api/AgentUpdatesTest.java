@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.ecs.model.MissingVersionException;
 import software.amazon.awssdk.services.ecs.model.NamespaceNotFoundException;
 import software.amazon.awssdk.services.ecs.model.NoUpdateAvailableException;
 
-/** Operations that find nothing to do here, and say so as ECS does. */
+/** Tests operations that have nothing to do in Gantry, and respond as ECS does in that case. */
 class AgentUpdatesTest {
     private final Office office = new Office().withCluster("demo");
     private final EcsClient ecs = office.ecs;

@@ -21,8 +21,8 @@ import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Whatever is asked, the answer comes soon and is a result or the client's fault; who is refused has changed nothing;
- * and the state stays sound. {@code -Dgantry.requests=100000} sends more.
+ * Sends mutated requests. Each must promptly get a result or a client error, a rejected one must change nothing, and
+ * the state's invariants must hold. {@code -Dgantry.requests=100000} sends more.
  */
 class AnyRequestTest {
     private static final int REQUESTS = Integer.getInteger("gantry.requests", 6_000) / 6;
@@ -109,7 +109,7 @@ class AnyRequestTest {
         int served = 0;
         for (int i = 0; i < REQUESTS; i++) {
             if (i % 500 == 0) {
-                // Much is deleted on the way, and each part of the story has other things.
+                // Mutated requests delete many resources, and each recorded state has different ones.
                 Audit.check(office.log.ecs());
                 office = chapters.get(random.nextInt(chapters.size())).office();
             }

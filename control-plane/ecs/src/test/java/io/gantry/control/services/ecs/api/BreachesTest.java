@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Requests that are valid but for one value, which breaks what the model of ECS says of it. */
+/** Sends requests that are valid except for one value, which violates a constraint of the ECS API model. */
 class BreachesTest {
 
     /** Agents try again for ever what is refused, and hold back everything that happened later. */
@@ -35,15 +35,10 @@ class BreachesTest {
                             path.owners(chapter.call().request()).get(place).path(path.name());
                     for (Breach breach : Breaches.of(path.member(), value)) {
                         sent++;
-                        String complaint = complaint(office, chapter, path, place, breach);
-                        if (!complaint.isEmpty()) {
-                            wrong.add(chapter.operation()
-                                    + ": "
-                                    + path
-                                    + " = "
-                                    + brief(breach.value())
-                                    + ": "
-                                    + complaint);
+                        String problem = complaint(office, chapter, path, place, breach);
+                        if (!problem.isEmpty()) {
+                            wrong.add(
+                                    chapter.operation() + ": " + path + " = " + brief(breach.value()) + ": " + problem);
                         }
                     }
                 }

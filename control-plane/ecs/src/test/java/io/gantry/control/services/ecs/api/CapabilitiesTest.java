@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
-/** Which member of a definition asks for which attribute, as ECS has been seen to answer. */
+/** Tests which attribute each member of a task definition requires, as observed on ECS. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class CapabilitiesTest {
     private static final String API = "com.amazonaws.ecs.capability.docker-remote-api.1.";

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.Secret;
 
-/** Each member of a container: what it may be, and the words for what it may not. */
+/** Tests the validation of each member of a container definition, and the error messages. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ContainerRulesTest {
     private static final String WRONG = "Invalid setting for container 'main'. ";

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.TaskField;
 
-/** Daemons, balance of zones and tags of tasks, as clients see them. */
+/** Tests daemon services, zone rebalancing and task tags through the API. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class DaemonApiTest {
     private final Office office = new Office().withCluster("demo");

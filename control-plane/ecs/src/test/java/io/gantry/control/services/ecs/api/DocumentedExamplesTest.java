@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The requests in AWS's documentation, whose answers have what the documented ones have. */
+/** Sends the example requests of AWS's documentation; each response must have the documented members. */
 class DocumentedExamplesTest {
 
     /** Machines need not be those of EC2. */

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What has come of a request after a minute, without what is drawn by chance.
+ * The effect of a request a minute later, with random ids masked.
  *
- * @param error the answer if it was refused, otherwise empty
- * @param done what runs where, what the agents are told of it, and commands in it
- * @param shown the answers, and everything that is kept and can be described
+ * @param error the response if the request was rejected, otherwise empty
+ * @param done the tasks with their placement and payloads, and the ECS Exec commands; for a read, its response
+ * @param shown the responses, and all stored rows that can be described
  */
 record Effect(String error, String done, String shown) {
     private static final Pattern CHANCE = Pattern.compile("[0-9a-f]{32}|[0-9]{19}");
@@ -86,7 +86,7 @@ record Effect(String error, String done, String shown) {
         return CHANCE.matcher(text).replaceAll(found -> machines.contains(found.group()) ? found.group() : "?");
     }
 
-    /** Whether a request was refused, and told that this very member is not supported. */
+    /** Whether the error names one of these members, other than in a generic validation error. */
     boolean refuses(List<String> names) {
         String text = error.replace(" ", "").toLowerCase(Locale.ROOT);
         return names.stream().anyMatch(name -> text.contains(name.toLowerCase(Locale.ROOT)))

@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 
-/** Tags that ask for more than ECS has, through the SDK's client. */
+/** Tests the {@code gantry:} tags, which extend ECS, through the SDK's client. */
 class GantryTagsTest {
     private final Office office = new Office().withCluster("demo");
 

@@ -183,15 +183,15 @@ class InstanceStateTest {
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INITIALIZING);
         office.time.advance(Duration.ofMinutes(2));
         feels(arn, "CONTAINER_RUNTIME", "OK");
-        ContainerInstanceHealthStatus well = health(arn);
-        assertThat(well.overallStatus()).isEqualTo(InstanceHealthCheckState.OK);
-        assertThat(well.details())
+        ContainerInstanceHealthStatus healthy = health(arn);
+        assertThat(healthy.overallStatus()).isEqualTo(InstanceHealthCheckState.OK);
+        assertThat(healthy.details())
                 .extracting(InstanceHealthCheckResult::typeAsString)
                 .containsExactly("CONTAINER_RUNTIME", "AGENT_CONNECTIVITY");
-        InstanceHealthCheckResult runtime = well.details().getFirst();
+        InstanceHealthCheckResult runtime = healthy.details().getFirst();
         assertThat(runtime.lastUpdated()).isEqualTo(office.time.now());
         assertThat(runtime.lastStatusChange()).isEqualTo(office.time.now().minusSeconds(60));
-        InstanceHealthCheckResult agent = well.details().getLast();
+        InstanceHealthCheckResult agent = healthy.details().getLast();
         assertThat(agent.status()).isEqualTo(InstanceHealthCheckState.OK);
         assertThat(agent.lastStatusChange()).isEqualTo(office.time.now().minus(Duration.ofMinutes(2)));
     }

@@ -12,13 +12,13 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.List;
 
-/** What the leader and the agents of an installation do between requests. */
+/** Simulates the leader's loops and the agents between requests. */
 public final class Life {
     private static final Duration ROUND = Duration.ofSeconds(20);
 
     private Life() {}
 
-    /** Lets everything that is asked for happen, in rounds of 20 seconds. */
+    /** Reconciles and reports task statuses, in rounds of 20 seconds. */
     public static void of(Office office, int rounds) {
         for (int round = 0; round < rounds; round++) {
             ClusterState state = office.log.ecs();
@@ -46,7 +46,7 @@ public final class Life {
         }
     }
 
-    /** All agents do as they are told. */
+    /** Reports that each task has reached its desired status. */
     private static List<Observation> reports(ClusterState state) {
         return state.tasks()
                 .values()

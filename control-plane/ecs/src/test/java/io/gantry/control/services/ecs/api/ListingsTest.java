@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** All operations that answer page by page do it in the same way. */
+/** Checks that all paginated operations paginate in the same way. */
 class ListingsTest {
 
     /** The requests that ask for a first page. */

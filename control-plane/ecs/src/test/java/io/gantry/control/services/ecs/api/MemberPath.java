@@ -20,14 +20,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A member of a request, however deep inside.
+ * The path to a member of a request, at any depth.
  *
- * @param members from one of the request itself down to this one
+ * @param members from the top-level member down to this one
  */
 record MemberPath(List<Member> members) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /** All members of a request, in the order of the model; no structure within itself. */
+    /** All members of a request, in the model's order, without recursing into a structure twice. */
     static List<MemberPath> of(String operation) {
         var found = new ArrayList<MemberPath>();
         walk(request(operation), List.of(), new HashSet<>(), found);
@@ -81,7 +81,7 @@ record MemberPath(List<Member> members) {
         return member().owner().toString().replaceAll("Request$", "") + '.' + name();
     }
 
-    /** The member that this one is in; null for one of the request itself. */
+    /** The enclosing member; null for a top-level one. */
     @Nullable MemberPath parent() {
         return members.size() == 1 ? null : new MemberPath(members.subList(0, members.size() - 1));
     }
@@ -126,7 +126,7 @@ record MemberPath(List<Member> members) {
         return depth;
     }
 
-    /** Adds the member with a value that its model allows, and whatever must be around it. */
+    /** Adds the member with a valid value, and the structures that enclose it. */
     void addTo(ObjectNode request) {
         ObjectNode node = request;
         for (Member step : members) {
@@ -144,7 +144,7 @@ record MemberPath(List<Member> members) {
         }
     }
 
-    /** A value that the model allows, with what it demands and nothing else. */
+    /** A valid value that has only the required members. */
     static JsonNode sample(Member member) {
         return sample(member.shape(), member);
     }
@@ -155,7 +155,7 @@ record MemberPath(List<Member> members) {
                 ObjectNode object = JSON.objectNode();
                 Collection<Member> members = structure.members().values();
                 members.stream().filter(Member::required).forEach(each -> object.set(each.name(), sample(each)));
-                // An empty structure asks for nothing.
+                // An empty structure would have no effect.
                 members.stream()
                         .filter(_ -> object.isEmpty())
                         .findFirst()

@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.EcsRequest;
 import software.amazon.awssdk.services.ecs.model.EcsResponse;
 
-/** What becomes of each member of each request, found out by sending requests that differ in it. */
+/** Determines how each member of each request is handled, by sending requests that differ in it. */
 final class MemberTable {
     private static final String HEAD = """
             # ECS API reference
@@ -48,18 +48,18 @@ final class MemberTable {
         notes.unused().forEach(key -> complaints.add(key + " needs no line in members.txt"));
     }
 
-    private Map<MemberPath, Trial.Outcome> outcomes(String operation, Trial trial) {
+    private Map<MemberPath, Trial.Outcome> outcomes(String operation, Trial probe) {
         var outcomes = new LinkedHashMap<MemberPath, Trial.Outcome>();
         for (MemberPath path : MemberPath.of(operation)) {
             MemberPath parent = path.parent();
             Trial.Outcome above = parent == null ? null : outcomes.get(parent);
             boolean refused =
-                    parent != null && above != null && above.kind() == Trial.Kind.REFUSED && trial.lacks(parent);
-            Trial.Outcome outcome = refused ? REFUSED : trial.of(path);
+                    parent != null && above != null && above.kind() == Trial.Kind.REFUSED && probe.lacks(parent);
+            Trial.Outcome outcome = refused ? REFUSED : probe.of(path);
             outcomes.put(path, outcome);
-            String complaint = complaint(path, outcome);
-            if (complaint != null) {
-                complaints.add(operation + ": " + path + " [" + path.key() + "] " + complaint);
+            String problem = complaint(path, outcome);
+            if (problem != null) {
+                complaints.add(operation + ": " + path + " [" + path.key() + "] " + problem);
             }
         }
         return outcomes;
@@ -102,7 +102,7 @@ final class MemberTable {
         return text.toString();
     }
 
-    /** What the SDK's client can ask and nobody answers. */
+    /** The operations of the SDK's client that are not implemented. */
     static Set<String> notServed() {
         var others = new TreeSet<String>();
         for (Method method : EcsClient.class.getMethods()) {
@@ -117,7 +117,7 @@ final class MemberTable {
         return others;
     }
 
-    /** Members by what is said of them; those that are treated as the one around them are left out. */
+    /** Groups members by their description, omitting those that are handled like their parent. */
     private Map<String, List<String>> rows(Map<MemberPath, Trial.Outcome> outcomes) {
         var rows = new LinkedHashMap<String, List<String>>();
         outcomes.forEach((path, outcome) -> {
@@ -183,7 +183,7 @@ final class MemberTable {
         if (seen.matches("(shown;|shown nowhere|stored|not looked at|acknowledged|checked;).*")) {
             return rule.equals("without effect");
         }
-        // Being shown can be all that a member is for, as with an exit code.
+        // Some members, such as an exit code, exist only to be shown.
         return rule.equals("acted on") || (seen.equals("shown") && rule.equals("without effect"));
     }
 }

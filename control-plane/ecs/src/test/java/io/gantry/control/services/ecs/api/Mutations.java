@@ -22,7 +22,7 @@ final class Mutations {
         this.words = words;
     }
 
-    /** Makes one member, perhaps deep inside, another one, or adds one that nobody knows. */
+    /** Changes one member, at any depth, or adds an unknown one. */
     void change(ObjectNode object) {
         var names = new ArrayList<String>(object.propertyNames());
         if (names.isEmpty() || random.nextInt(50) == 0) {
@@ -63,7 +63,7 @@ final class Mutations {
         }
     }
 
-    /** Mostly of the same type. */
+    /** Another value, usually of the same type. */
     private JsonNode alike(JsonNode value) {
         if (random.nextInt(20) == 0) {
             return value();

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is said, in a file of one line each, of things that a test cannot find out by sending requests: the test that
- * does, or the words for the documentation.
+ * Reads a file of notes on behaviour that sending requests cannot reveal. Each line names the test that covers it, or
+ * gives the text for the documentation.
  */
 final class Notes {
     private static final String ROOT = "io.gantry.control.";
@@ -25,7 +25,7 @@ final class Notes {
     private final Map<String, Note> notes = new HashMap<>();
     private final Set<String> used = new HashSet<>();
 
-    /** What the documentation says of a thing. */
+    /** The documentation's text for a key. */
     record Note(String words) {}
 
     Notes(String resource) {
@@ -39,7 +39,7 @@ final class Notes {
         }
     }
 
-    /** The things, then {@code test} and the test that sees them, or the words. */
+    /** Parses a line: the keys, a colon, and either {@code test} with a test method, or the text. */
     private void add(String line) {
         int colon = line.indexOf(": ");
         String said = line.substring(colon + 2);
@@ -71,7 +71,7 @@ final class Notes {
         return note;
     }
 
-    /** What nobody has asked for. */
+    /** The keys that were never looked up. */
     Set<String> unused() {
         var unused = new HashSet<>(notes.keySet());
         unused.removeAll(used);

@@ -55,7 +55,7 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.Resource;
 import software.amazon.awssdk.services.sts.StsClient;
 
-/** An installation of one node with the clients that talk to it. */
+/** A single-node installation in virtual time, with SDK clients that call it. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 public final class Office {
     static final String ACCOUNT = "123456789012";
@@ -71,7 +71,7 @@ public final class Office {
     final Dispatcher dispatcher;
     public final EcsClient ecs;
 
-    /** What ExecuteCommand has begun. */
+    /** The commands that ExecuteCommand has started. */
     final List<CommandSessions.Order> commands = new ArrayList<>();
 
     final StsClient sts;
@@ -88,7 +88,7 @@ public final class Office {
                 new InstallationIdentity("us-east-1", ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"))));
     }
 
-    /** An installation that goes on from a state; the same requests give the same ids. */
+    /** Starts from an existing state; the same requests give the same ids. */
     Office(VirtualTime time, ClusterState state) {
         this(time, state, (_, _) -> List.of());
     }
@@ -159,7 +159,7 @@ public final class Office {
                 .build();
     }
 
-    /** Sends a request as the members that it has on the wire. */
+    /** Sends a request given as its JSON body. */
     HttpReply send(String operation, byte[] json) {
         return send(operation, json, Map.of());
     }
@@ -181,13 +181,13 @@ public final class Office {
         return log.submit(command).join().reply();
     }
 
-    /** A cluster of this name, in which tests usually are. */
+    /** Creates a cluster. */
     public Office withCluster(String name) {
         ecs.createCluster(r -> r.clusterName(name));
         return this;
     }
 
-    /** Registers a machine of one core and 1 GiB through the API and connects its agent. */
+    /** Registers a container instance with one core and 1 GiB through the API, and connects its agent. */
     public String worker(String cluster, String... attributes) {
         var all = new ArrayList<Attribute>();
         for (String attribute : attributes) {
@@ -254,7 +254,7 @@ public final class Office {
                 .taskDefinitionArn();
     }
 
-    /** Does what the leader does for a service, until it has nothing to do. */
+    /** Reconciles a service until there is no further plan. */
     void reconcile(ServiceKey key) {
         for (int round = 0; round < 50; round++) {
             Service service = log.ecs().services().get(key);
@@ -266,7 +266,7 @@ public final class Office {
         }
     }
 
-    /** What the agent reports when a task of {@code main} alone has reached a status. */
+    /** Reports the status of a task whose only container is {@code main}. */
     void report(String task, String status) {
         ecs.submitTaskStateChange(r -> r.cluster("demo")
                 .task(task)
@@ -274,7 +274,7 @@ public final class Office {
                 .containers(c -> c.containerName("main").runtimeId("abc").status(status)));
     }
 
-    /** What the agent reports of the ports of a running task of {@code main} alone. */
+    /** Reports the port bindings of a running task whose only container is {@code main}. */
     void reportBindings(String task, NetworkBinding... bindings) {
         ecs.submitTaskStateChange(r -> r.cluster("demo")
                 .task(task)

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 
-/** The forms that task definitions written for AWS have, the rare ones too, all register. */
+/** Checks that task definitions written for AWS register, including the rare forms. */
 class OrdinaryDefinitionsTest {
     private static final String FARGATE =
             "'requiresCompatibilities':['FARGATE'],'networkMode':'awsvpc','cpu':'256','memory':'512',";

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
-/** What a start may change of its definition: {@code main} with limits of 256 and 128 MiB. */
+/** Tests task overrides on a definition whose container {@code main} has limits of 256 and 128 MiB. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class OverridesTest {
     private static final String WRONG = "Invalid setting for container 'main'. ";

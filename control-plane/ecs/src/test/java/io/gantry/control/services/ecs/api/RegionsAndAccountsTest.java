@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.ecs.model.TargetType;
 import software.amazon.awssdk.services.ecs.model.TaskDefinitionFamilyStatus;
 import software.amazon.awssdk.services.sts.StsClient;
 
-/** Everything of the same names in two regions and two accounts. */
+/** Tests the isolation of resources with equal names in two regions and two accounts. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class RegionsAndAccountsTest {
     private static final String OTHER = "999988887777";

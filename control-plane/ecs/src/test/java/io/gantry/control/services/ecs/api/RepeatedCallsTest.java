@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** SDKs send a call again under the same id when they got no answer. */
+/** Tests calls that an SDK retries under the same invocation id after it got no response. */
 class RepeatedCallsTest {
     private static final String FAMILY = """
             {"family": "%s", "containerDefinitions":

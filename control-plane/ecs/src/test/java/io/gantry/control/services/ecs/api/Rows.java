@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** All that a state holds, but for how many commands there were and when. */
+/** Compares two states, ignoring the number of commands and the time. */
 final class Rows {
 
     private Rows() {}

@@ -30,10 +30,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Valid requests that use every member that is supported, in an order in which all can be served:
- * {@code requests.json}. Each element is an operation with its parameters; {@code as} names the answer, which later
- * requests quote by {@code $name.member.0}; {@code then} is what shows what has come of it; {@code error} is what it is
- * refused with.
+ * Sends and records the valid requests of {@code requests.json}, which use every supported member, in an order in which
+ * all succeed. Each element is an operation with its parameters; {@code as} names the response, which later requests
+ * refer to as {@code $name.member.0}; {@code then} lists the calls that reveal its effect; {@code error} is the
+ * expected error.
  */
 final class Story {
     static final JsonMapper JSON = JsonMapper.shared();
@@ -47,13 +47,13 @@ final class Story {
     /** An operation with its parameters. */
     record Call(String operation, ObjectNode request) {}
 
-    /** A request, and the installation as it was before it. */
+    /** A request, with the state before it and its response. */
     record Chapter(Call call, List<Call> then, ClusterState before, long millis, String answer, String error) {
         String operation() {
             return call.operation();
         }
 
-        /** An installation of its own in which the request comes next. */
+        /** A new installation in the state just before the request. */
         Office office() {
             return new Office(new VirtualTime(millis), before);
         }
@@ -85,7 +85,7 @@ final class Story {
         return CHAPTERS;
     }
 
-    /** What comes after them: requests that ECS has an error of its own for. */
+    /** Requests, sent after the valid ones, that ECS rejects with a specific error. */
     static List<Chapter> mistakes() {
         return MISTAKES;
     }

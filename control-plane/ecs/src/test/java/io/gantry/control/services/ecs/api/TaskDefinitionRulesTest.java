@@ -17,6 +17,8 @@ import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.Compatibility;
 import software.amazon.awssdk.services.ecs.model.ContainerCondition;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.FSxWindowsFileServerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.LogDriver;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
@@ -253,26 +255,25 @@ class TaskDefinitionRulesTest {
         refused(
                 "operatingSystemFamily' with value",
                 request(container("m")).runtimePlatform(r -> r.operatingSystemFamily("WINDOWS_SERVER_2022_CORE")));
+        var fsx = FSxWindowsFileServerVolumeConfiguration.builder()
+                .fileSystemId("f")
+                .rootDirectory("d")
+                .authorizationConfig(a -> a.credentialsParameter("c").domain("d"))
+                .build();
         refused(
                 "volumes.v.fsxWindowsFileServerVolumeConfiguration'",
-                request(container("m"))
-                        .volumes(v -> v.name("v")
-                                .fsxWindowsFileServerVolumeConfiguration(e -> e.fileSystemId("f")
-                                        .rootDirectory("d")
-                                        .authorizationConfig(
-                                                a -> a.credentialsParameter("c").domain("d")))));
+                request(container("m")).volumes(v -> v.name("v").fsxWindowsFileServerVolumeConfiguration(fsx)));
         refused("'proxyConfiguration'", request(container("m")).proxyConfiguration(p -> p.containerName("m")));
     }
 
     @Test
     void aVolumeIsOfOneKind() {
+        Consumer<DockerVolumeConfiguration.Builder> shared =
+                d -> d.scope("shared").autoprovision(true).driver("rexray/ebs");
         TaskDefinition definition = check(request(container("m"))
                         .volumes(
                                 v -> v.name("scratch"),
-                                v -> v.name("shared")
-                                        .dockerVolumeConfiguration(d -> d.scope("shared")
-                                                .autoprovision(true)
-                                                .driver("rexray/ebs")),
+                                v -> v.name("shared").dockerVolumeConfiguration(shared),
                                 v -> v.name("plain").dockerVolumeConfiguration(d -> d.scope("task"))))
                 .definition();
         assertThat(definition.volumes().get(0).host()).isNotNull();

@@ -33,7 +33,7 @@ import software.amazon.awssdk.services.ecs.model.TaskSetField;
 import software.amazon.awssdk.services.ecs.model.TaskSetNotFoundException;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
-/** The five operations on task sets, and what becomes of the others for services that have them. */
+/** Tests the five task set operations, and the other operations on services that have task sets. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class TaskSetsTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");

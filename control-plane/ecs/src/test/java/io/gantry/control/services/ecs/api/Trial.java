@@ -20,24 +20,24 @@ final class Trial {
     private final List<Chapter> chapters;
     private final IdentityHashMap<Chapter, Effect> expected = new IdentityHashMap<>();
 
-    /** What becomes of a member. */
+    /** How a member is handled. */
     enum Kind {
-        /** Without it, or with another value, something else is done. */
+        /** Omitting or changing it changes the behaviour. */
         ACTS,
-        /** Something else is shown, and nothing else done. */
+        /** It changes only what is returned or stored. */
         KEPT,
         /** It makes no difference at all. */
         IGNORED,
-        /** A request with it is refused for its sake. */
+        /** It causes the request to be rejected. */
         REFUSED,
         /** It is accepted, and none of the valid requests has it. */
         UNKNOWN
     }
 
     /**
-     * What becomes of a member.
+     * The result of probing a member.
      *
-     * @param detail values that are refused, or what was answered
+     * @param detail the rejected values, or the response
      */
     record Outcome(Kind kind, String detail) {}
 
@@ -107,7 +107,7 @@ final class Trial {
                         : new Outcome(kind, but);
             }
         }
-        // Whatever else it says is refused, so somebody looks at it.
+        // Its other values are rejected, so the server does read the member.
         return new Outcome(Kind.ACTS, but);
     }
 
@@ -124,21 +124,21 @@ final class Trial {
             owner.set(path.name(), other);
         }
         Effect effect = Effect.of(chapter, request);
-        Effect usual = Check.present(expected.get(chapter), chapter);
-        if (!effect.error().equals(usual.error())) {
+        Effect baseline = Check.present(expected.get(chapter), chapter);
+        if (!effect.error().equals(baseline.error())) {
             String text = other.isArray() ? other.path(0).asString("") : other.asString("");
             if (effect.error().contains("with value '" + text + "' is not supported")
                     || effect.error().contains(path.name() + "' is not supported")) {
                 refused.add(text);
             }
-            return usual.error().isEmpty() ? Kind.REFUSED : Kind.ACTS;
+            return baseline.error().isEmpty() ? Kind.REFUSED : Kind.ACTS;
         }
-        return !effect.done().equals(usual.done())
+        return !effect.done().equals(baseline.done())
                 ? Kind.ACTS
-                : effect.shown().equals(usual.shown()) ? Kind.IGNORED : Kind.KEPT;
+                : effect.shown().equals(baseline.shown()) ? Kind.IGNORED : Kind.KEPT;
     }
 
-    /** Other values that a member may have; the last one stands for none at all. */
+    /** Other values for a member; the last one stands for omitting it. */
     private static List<JsonNode> others(Member member, JsonNode value) {
         var others = new ArrayList<JsonNode>();
         if (!member.knownValues().isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Tests of the operations as clients see them: the SDK's own client, the real dispatcher and the real core, with
- * nothing but the network and the replication left out. Start with {@link io.gantry.control.services.ecs.api.Office}.
+ * Tests the operations through the SDK's client, the real dispatcher and the real core, without the network and
+ * replication. Start with {@link io.gantry.control.services.ecs.api.Office}.
  */
 @NullMarked
 package io.gantry.control.services.ecs.api;

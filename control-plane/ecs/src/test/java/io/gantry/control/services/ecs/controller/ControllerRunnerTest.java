@@ -304,16 +304,16 @@ class ControllerRunnerTest {
     void aSessionWithoutHeartbeatsEndsAndOneWithThemDoesNot() {
         WorkerId silent = world.worker();
         world.connect(silent);
-        WorkerId lively = world.worker();
-        long session = world.connect(lively);
+        WorkerId responsive = world.worker();
+        long session = world.connect(responsive);
         lead();
         for (int i = 0; i < 30; i++) {
-            world.live.heartbeats(Map.of(lively, new Heartbeat(session, "n1", world.time.nowMillis())));
+            world.live.heartbeats(Map.of(responsive, new Heartbeat(session, "n1", world.time.nowMillis())));
             world.time.advance(Duration.ofSeconds(1));
         }
         var workers = world.log.ecs().workers();
         assertThat(workers.get(silent)).matches(row -> row != null && !row.connected());
-        assertThat(workers.get(lively)).matches(row -> row != null && row.connected());
+        assertThat(workers.get(responsive)).matches(row -> row != null && row.connected());
     }
 
     @Test

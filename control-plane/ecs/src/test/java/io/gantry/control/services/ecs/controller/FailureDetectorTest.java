@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** When a leader gives up silent workers, with clocks that jump, pauses and outages. */
+/** Tests when the leader declares silent workers lost, with clock jumps, pauses and outages. */
 class FailureDetectorTest {
     private final World world = new World();
     private long aheadMillis;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
-/** A daemon service and the loop that serves it, from machine to machine and leader to leader. */
+/** Tests the service loop with a daemon service, as workers join and drain and the leader changes. */
 class FleetTest {
     private final World world = new World();
     private ServiceLoop loop = loop();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
-/** Services that are planned before the plans of others have been applied. */
+/** Tests services that are planned before the plans of other services have been applied. */
 class InFlightPlansTest {
     /** So many tasks fit on a machine. */
     private static final int ROOM = 16;

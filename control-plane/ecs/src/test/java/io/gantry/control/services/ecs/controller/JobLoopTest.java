@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** The leader and the tasks that wait. */
+/** Tests the leader's loop that places waiting jobs. */
 class JobLoopTest {
     private final World world = new World();
 

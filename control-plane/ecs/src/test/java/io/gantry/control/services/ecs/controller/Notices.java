@@ -6,7 +6,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.util.function.Supplier;
 
-/** Tells what a log applies to the loop of whoever leads. */
+/** Marks the keys that each applied command changes as dirty in the current leader's loop. */
 record Notices(Supplier<ServiceLoop> leader) implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {

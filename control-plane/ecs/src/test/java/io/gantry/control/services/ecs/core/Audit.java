@@ -28,12 +28,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Works out from scratch everything that transitions keep up to date by small changes. */
+/** Recomputes from scratch, and checks, everything that transitions maintain incrementally. */
 public final class Audit {
 
     private Audit() {}
 
-    /** Looks at all regions and accounts. */
+    /** Checks all regions and accounts. */
     public static void check(ClusterState state) {
         state.everywhere().forEach(Audit::checkAlone);
         state.state()
@@ -98,7 +98,7 @@ public final class Audit {
         }
     }
 
-    /** What something may still be made of is there, deleted or not. */
+    /** Each task definition that is still in use exists, even if it was deleted. */
     private static void checkDefinitions(ClusterState state, List<Task> tasks) {
         var needed =
                 tasks.stream().filter(Task::alive).map(Task::taskDefinition).collect(toSet());
@@ -112,7 +112,7 @@ public final class Audit {
                 .allMatch(key -> state.taskDefinitions().get(key) != null);
     }
 
-    /** One that is to end will. */
+    /** A fault with an end time has a deadline. */
     private static void check(ClusterState state, RequestFault fault) {
         var end = new Deadline(fault.endsAtMillis(), FaultState.Expiry.END_FAULT, fault.id());
         assertThat(fault.endsAtMillis() == 0 || state.deadlines().get(end) != null)
@@ -120,7 +120,7 @@ public final class Audit {
                 .isTrue();
     }
 
-    /** The looks that are due when protections end. */
+    /** The deadlines at which task protections expire. */
     private static List<Deadline> protections(ClusterState state) {
         var all = new ArrayList<Deadline>();
         state.deadlines().forEach((deadline, _) -> {

@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.core.state.Jobs;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 
-/** What must hold of jobs, the tasks that they are, and the tables that find them. */
+/** Checks the invariants of jobs, their tasks and their indexes. */
 final class JobAudit {
     private JobAudit() {}
 

@@ -50,7 +50,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
-/** A state to try commands on, with a clock that stands still unless told otherwise. */
+/** Applies commands to an ECS state, with a clock that only the test advances. */
 public final class Lab {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
@@ -67,9 +67,9 @@ public final class Lab {
     }
 
     /**
-     * A lab all of which is in one region and account.
+     * Works within one account and region.
      *
-     * @param namespace null for those of the installation's founding
+     * @param namespace null for the home account and region
      */
     public Lab(long seed, @Nullable AccountRegion namespace) {
         this.namespace = namespace;
@@ -85,12 +85,12 @@ public final class Lab {
         return namespace == null ? state : state.in(namespace);
     }
 
-    /** With whatever else there may be. */
+    /** The whole state, including other accounts and regions. */
     public ClusterState whole() {
         return state;
     }
 
-    /** Goes on from another state. */
+    /** Replaces the state. */
     public void become(ClusterState other) {
         state = other;
         time.advance(Duration.ofMillis(Math.max(0, other.nowMillis() - time.nowMillis())));
@@ -123,7 +123,7 @@ public final class Lab {
         return id;
     }
 
-    /** The machine registers once more, with other GPUs. */
+    /** Registers the worker again, with other GPUs. */
     public void reregister(WorkerId id, List<String> gpus) {
         Worker known = machine(id);
         apply(registration(id, true, known.attributes(), known.total(), gpus));
@@ -202,7 +202,7 @@ public final class Lab {
                 configuration -> configuration.minimumHealthyPercent(min).maximumPercent(max));
     }
 
-    /** A service that is deployed in a certain way. */
+    /** Creates a service with a deployment configuration. */
     public Reply createService(
             TaskDefinitionKey definition, int desired, Consumer<DeploymentConfiguration.Builder> configuration) {
         return createService(definition, desired, spec -> spec.deploymentConfiguration(configuration), WEB);
@@ -273,7 +273,7 @@ public final class Lab {
         return Check.present(state().releases().deployments().get(key), key);
     }
 
-    /** An agent reports a status of a task and what it gives of its containers. */
+    /** Reports the status of a task and of the given containers, as an agent would. */
     public void report(TaskId id, Task.Status status, @Nullable String reason, ContainerSeen... containers) {
         apply(new TaskCommand.ObserveTasks(List.of(new Observation(id, status, reason, List.of(containers), 0, 0, 0))));
     }

@@ -9,7 +9,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 
-/** Works out from scratch what must always hold of managed daemons. */
+/** Checks the invariants of managed daemons. */
 final class ManagedAudit {
     private ManagedAudit() {}
 

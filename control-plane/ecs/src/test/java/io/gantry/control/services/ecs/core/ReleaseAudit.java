@@ -10,7 +10,7 @@ import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceRevision;
 import java.util.HashSet;
 
-/** What services, their revisions and their service deployments say of each other. */
+/** Checks that services, their revisions and their service deployments are consistent. */
 final class ReleaseAudit {
 
     private ReleaseAudit() {}

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Does with the messages of a data channel what Amazon's session-manager-plugin does, after its source, and shares no
- * code with what it tests.
+ * Emulates the data channel protocol of Amazon's session-manager-plugin, following its source. Shares no code with the
+ * code under test.
  */
 public final class Plugin {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -40,18 +40,17 @@ public final class Plugin {
     private record Message(String type, long sequence, UUID id, int payloadType, byte[] payload) {}
 
     /**
-     * A plugin that has just been started.
+     * Creates a plugin that has just started.
      *
-     * @param slow whether its handler of output is not there in time for the first of it, which happens: the plugin
-     *     registers it while it goes on listening
-     * @param line takes what it sends
+     * @param slow whether the first output arrives before its handler is registered, a race that the real plugin has
+     * @param line receives the messages that it sends
      */
     public Plugin(boolean slow, Consumer<byte[]> line) {
         this.slow = slow;
         this.line = line;
     }
 
-    /** What it writes as its first words. */
+    /** The first message that the plugin sends. */
     public static String openDataChannel(String token) {
         return JSON.createObjectNode()
                 .put("MessageSchemaVersion", "1.0")
@@ -96,9 +95,9 @@ public final class Plugin {
                 payload);
     }
 
-    private static void check(boolean good, String complaint) {
+    private static void check(boolean good, String error) {
         if (!good) {
-            throw new AssertionError(complaint);
+            throw new AssertionError(error);
         }
     }
 
@@ -205,17 +204,17 @@ public final class Plugin {
         }
     }
 
-    /** Somebody types. */
+    /** Sends the user's keystrokes. */
     public synchronized void type(String keys) {
         input(1, keys.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The window has another size. */
+    /** Sends a new terminal size. */
     public synchronized void resize(int columns, int rows) {
         input(3, JSON.writeValueAsBytes(Map.of("cols", columns, "rows", rows)));
     }
 
-    /** ResendStreamDataMessageScheduler, when its time has come. */
+    /** Runs ResendStreamDataMessageScheduler once. */
     public synchronized void resend() {
         outgoing.values().stream().findFirst().ifPresent(line);
     }

@@ -1,4 +1,4 @@
-/** Amazon's plugin, played after its source, and the agent's end that it talks to. */
+/** Tests the agent's end of an ECS Exec data channel against an emulation of Amazon's session-manager-plugin. */
 @NullMarked
 package io.gantry.control.services.ecs.exec;
 

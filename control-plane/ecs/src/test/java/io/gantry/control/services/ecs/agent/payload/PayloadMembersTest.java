@@ -21,15 +21,18 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.ContainerOverride;
+import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What an agent is told of a definition, member by member. */
+/** Tests how each member of a task definition appears in the agent's payload. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class PayloadMembersTest {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -169,22 +172,20 @@ class PayloadMembersTest {
 
     @Test
     void volumesAreOfTheirKind() {
-        List<AcsVolume> volumes = told(
-                        TaskDefinition.builder()
-                                .containerDefinitions(container().build())
-                                .volumes(
-                                        v -> v.name("dir").host(h -> h.sourcePath("/srv")),
-                                        v -> v.name("scratch").host(h -> {}),
-                                        v -> v.name("engine")
-                                                .dockerVolumeConfiguration(d -> d.scope("shared")
-                                                        .autoprovision(true)
-                                                        .driver("d")
-                                                        .driverOpts(Map.of("a", "b"))
-                                                        .labels(Map.of("c", "d"))),
-                                        v -> v.name("plain").dockerVolumeConfiguration(d -> {}))
-                                .build(),
-                        null)
-                .volumes();
+        Consumer<DockerVolumeConfiguration.Builder> shared = d -> d.scope("shared")
+                .autoprovision(true)
+                .driver("d")
+                .driverOpts(Map.of("a", "b"))
+                .labels(Map.of("c", "d"));
+        TaskDefinition definition = TaskDefinition.builder()
+                .containerDefinitions(container().build())
+                .volumes(
+                        v -> v.name("dir").host(h -> h.sourcePath("/srv")),
+                        v -> v.name("scratch").host(h -> {}),
+                        v -> v.name("engine").dockerVolumeConfiguration(shared),
+                        v -> v.name("plain").dockerVolumeConfiguration(d -> {}))
+                .build();
+        List<AcsVolume> volumes = told(definition, null).volumes();
         assertThat(volumes)
                 .containsExactly(
                         AcsVolume.bind("dir", "/srv"),
@@ -284,30 +285,28 @@ class PayloadMembersTest {
 
     @Test
     void overridesAreMergedIn() {
-        AcsContainer container = told(
-                        TaskDefinition.builder()
-                                .containerDefinitions(container()
-                                        .cpu(10)
-                                        .command("a")
-                                        .entryPoint("sh")
-                                        .environment(
-                                                e -> e.name("A").value("1"),
-                                                e -> e.name("B").value("2"))
-                                        .environmentFiles(e -> e.type("s3").value("/a"))
-                                        .linuxParameters(l -> l.maxSwap(16))
-                                        .build())
-                                .build(),
-                        TaskOverride.builder()
-                                .containerOverrides(c -> c.name("main")
-                                        .cpu(20)
-                                        .memory(128)
-                                        .memoryReservation(64)
-                                        .command("b", "c")
-                                        .environment(e -> e.name("B").value("3"))
-                                        .environmentFiles(e -> e.type("s3").value("/b")))
-                                .build())
-                .containers()
-                .getFirst();
+        ContainerDefinition defined = container()
+                .cpu(10)
+                .command("a")
+                .entryPoint("sh")
+                .environment(e -> e.name("A").value("1"), e -> e.name("B").value("2"))
+                .environmentFiles(e -> e.type("s3").value("/a"))
+                .linuxParameters(l -> l.maxSwap(16))
+                .build();
+        ContainerOverride override = ContainerOverride.builder()
+                .name("main")
+                .cpu(20)
+                .memory(128)
+                .memoryReservation(64)
+                .command("b", "c")
+                .environment(e -> e.name("B").value("3"))
+                .environmentFiles(e -> e.type("s3").value("/b"))
+                .build();
+        TaskDefinition definition =
+                TaskDefinition.builder().containerDefinitions(defined).build();
+        TaskOverride overrides =
+                TaskOverride.builder().containerOverrides(override).build();
+        AcsContainer container = told(definition, overrides).containers().getFirst();
         assertThat(container.cpu()).isEqualTo(20);
         assertThat(container.memory()).isEqualTo(128);
         assertThat(container.command()).containsExactly("b", "c");

@@ -34,8 +34,8 @@ class EventDeriverTest {
         return found.stream().map(EventDeriverTest::text).toList();
     }
 
-    private static String text(EcsEvent happening) {
-        return switch (happening) {
+    private static String text(EcsEvent event) {
+        return switch (event) {
             case TaskChanged(var task) -> "task %d %s".formatted(task.version(), task.last());
             case WorkerChanged(var worker) -> "machine %d".formatted(worker.version());
             case DeploymentChanged(var _, var deployment) ->
@@ -51,11 +51,11 @@ class EventDeriverTest {
 
     /** One plan and one report of each task that it concerns, a command each. */
     private List<String> work(Status end) {
-        var news = new ArrayList<String>();
+        var events = new ArrayList<String>();
         var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
         if (plan != null) {
             lab.apply(plan);
-            news.addAll(news());
+            events.addAll(news());
         }
         List<Task> waiting = lab.state()
                 .aliveOf(Lab.WEB)
@@ -63,9 +63,9 @@ class EventDeriverTest {
                 .toList();
         for (Task task : waiting) {
             lab.observe(task.id(), task.wanted() ? end : Status.STOPPED, null);
-            news.addAll(news());
+            events.addAll(news());
         }
-        return news;
+        return events;
     }
 
     @Test
@@ -116,13 +116,13 @@ class EventDeriverTest {
         lab.pass(Duration.ofSeconds(40));
         news();
         lab.updateService(lab.definition("web", Lab.SMALL), 1, true);
-        var news = new ArrayList<String>();
+        var events = new ArrayList<String>();
         for (int i = 0; i < 10; i++) {
-            news.addAll(work(Status.STOPPED));
+            events.addAll(work(Status.STOPPED));
             lab.pass(Duration.ofMinutes(20));
-            news.addAll(news());
+            events.addAll(news());
         }
-        assertThat(news)
+        assertThat(events)
                 .containsSubsequence(
                         "FAILED: ECS deployment circuit breaker: tasks failed to start.",
                         "IN_PROGRESS: ECS deployment circuit breaker: rolling back to deploymentId" + " ecs-svc/N.",

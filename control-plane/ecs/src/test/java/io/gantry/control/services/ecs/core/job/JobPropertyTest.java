@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Jobs of two queues and none, on machines that come and go, until all work is done. */
+/** Runs random jobs, in two queues or in none, on workers that join and leave, until all are done. */
 class JobPropertyTest {
     private static final int STEPS = 400;
     private static final int MOST_AT_ONCE = 2;

@@ -347,17 +347,17 @@ class JobTest {
     void aQueueKeepsATaskForAsLongAsItTakesUnlessItsTagSaysOtherwise() {
         shift.worker(10);
         TaskId first = shift.run("gantry:queue=etl");
-        TaskId patient = shift.run("gantry:queue=etl");
-        TaskId hasty = shift.run("gantry:queue=etl", WAIT);
+        TaskId unlimited = shift.run("gantry:queue=etl");
+        TaskId limited = shift.run("gantry:queue=etl", WAIT);
         shift.place();
         shift.pass(Duration.ofMinutes(10));
-        assertThat(shift.shown(hasty).stoppedReason())
+        assertThat(shift.shown(limited).stoppedReason())
                 .isEqualTo("Unable to place the task within 10m (gantry:wait-for-capacity) because its"
                         + " turn in the queue etl did not come.");
         shift.pass(Duration.ofDays(30));
-        assertThat(shift.waits(patient)).isTrue();
+        assertThat(shift.waits(unlimited)).isTrue();
         shift.ends(first, 0);
-        assertThat(shift.place()).containsExactly(patient);
+        assertThat(shift.place()).containsExactly(unlimited);
     }
 
     @Test

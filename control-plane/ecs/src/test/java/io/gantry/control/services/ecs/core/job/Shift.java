@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** A lab in which jobs are run, with a leader that looks at whatever was touched. */
+/** Submits jobs to a {@link Lab}, and places them as the leader would. */
 final class Shift {
     static final String CLUSTER = Lab.CLUSTER;
 
@@ -38,7 +38,7 @@ final class Shift {
         definition = lab.definition("etl", Lab.SMALL);
     }
 
-    /** A machine for so many tasks. */
+    /** Adds a worker with capacity for this number of tasks. */
     WorkerId worker(int tasks) {
         return lab.worker(256 * tasks, 128 * tasks, Map.of());
     }
@@ -59,7 +59,7 @@ final class Shift {
         return run(ask, count, token, null);
     }
 
-    /** One that is wanted on a machine at once. */
+    /** Submits a job with a proposal to start it on a worker at once. */
     Reply runAt(Job.Ask ask, WorkerId worker) {
         return run(ask, 1, null, worker);
     }
@@ -81,18 +81,18 @@ final class Shift {
         return reply;
     }
 
-    /** One that waits from now on. */
+    /** Submits a job that waits for placement. */
     TaskId run(String... tags) {
         return started(run(ask(tags), 1, null)).getFirst();
     }
 
-    /** In the order in which they are to be placed; those of one request are alike. */
+    /** The started tasks in placement order; those of one request are interchangeable. */
     static List<TaskId> started(Reply reply) {
         assertThat(reply).isInstanceOf(EcsReply.Started.class);
         return ((EcsReply.Started) reply).started().stream().sorted().toList();
     }
 
-    /** What the leader does until nothing more can be placed. */
+    /** Places waiting jobs until no more fit. */
     List<TaskId> place() {
         var placed = new ArrayList<TaskId>();
         for (TaskCommand.PlaceJobs next = next(); next != null; next = next()) {

@@ -155,12 +155,12 @@ class QueryTest {
                 "attribute:a =~ '(?=a)'; a group of a kind that is not supported; 16",
                 "attribute:a =~ '(a)\\1'; has '\\1', which is not supported; 16",
             })
-    void mistakesAreToldWithTheirPlaces(String query, String complaint, int position) {
+    void mistakesAreToldWithTheirPlaces(String query, String message, int position) {
         assertThatThrownBy(() -> Query.parse(query == null ? "" : query))
                 .isInstanceOfSatisfying(
                         QueryException.class,
                         fault -> assertThat(fault.position()).isEqualTo(position))
-                .hasMessageContaining(complaint)
+                .hasMessageContaining(message)
                 .hasMessageEndingWith(" at position " + position + ".");
     }
 

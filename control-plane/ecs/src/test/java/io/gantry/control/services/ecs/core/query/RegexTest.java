@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Java's own patterns tell what is right. */
+/** Tests regular expressions with Java's own patterns as the oracle. */
 class RegexTest {
 
     @ParameterizedTest

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Services that change hands between ECS and somebody else. */
+/** Tests services that switch between the ECS deployment controller and an external one. */
 class ControllersTest {
     private final Lab lab = new Lab(9);
     private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);

@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A leader that plans for the service of a lab, and agents that do as they are told. */
+/** Simulates the leader and the agents for the one service of a {@link Lab}. */
 final class Crew {
     private final Lab lab;
     private int fewestHealthy = Integer.MAX_VALUE;
@@ -38,7 +38,7 @@ final class Crew {
         return task.wanted() && !broken.contains(task.taskDefinition());
     }
 
-    /** Plans, obedience and time, until nothing changes any more. */
+    /** Reconciles, reports and advances time until nothing changes. */
     void converge() {
         int quiet = 0;
         for (int i = 0; i < 200 && quiet < 5; i++) {
@@ -52,7 +52,7 @@ final class Crew {
         assertThat(quiet).as("converged").isEqualTo(5);
     }
 
-    /** Whether there was something to do. */
+    /** Applies the next plan; returns whether there was one. */
     boolean reconcile() {
         var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
         if (plan == null) {
@@ -63,25 +63,25 @@ final class Crew {
         return true;
     }
 
-    /** Whether there was something to report. */
+    /** Reports pending and stopping tasks as their agents would; returns whether there were any. */
     boolean obey() {
-        List<Task> news = lab.state()
+        List<Task> unreported = lab.state()
                 .tasksOf(Lab.WEB)
                 .filter(Task::alive)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                 .toList();
-        news.forEach(task ->
+        unreported.forEach(task ->
                 lab.observe(task.id(), runs(task) ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
-        return !news.isEmpty();
+        return !unreported.isEmpty();
     }
 
     private void watch() {
-        ServiceTasks census = ServiceTasks.of(lab.state(), lab.service());
-        fewestHealthy = Math.min(fewestHealthy, census.healthy());
-        mostAlive = Math.max(mostAlive, census.alive());
+        ServiceTasks serviceTasks = ServiceTasks.of(lab.state(), lab.service());
+        fewestHealthy = Math.min(fewestHealthy, serviceTasks.healthy());
+        mostAlive = Math.max(mostAlive, serviceTasks.alive());
     }
 
-    /** Forgets what was seen so far. */
+    /** Resets the observed minimum and maximum. */
     void watchAnew() {
         fewestHealthy = Integer.MAX_VALUE;
         mostAlive = 0;

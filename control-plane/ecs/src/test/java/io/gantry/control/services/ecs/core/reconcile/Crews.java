@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/** A leader that plans for all services of a lab, the most important first, and agents that do as they are told. */
+/** Simulates the leader and the agents for all services of a {@link Lab}, planning in order of priority. */
 final class Crews {
     private final Lab lab;
 
@@ -22,7 +22,7 @@ final class Crews {
         this.lab = lab;
     }
 
-    /** Plans, obedience and time, until nothing changes any more. */
+    /** Reconciles, reports and advances time until nothing changes. */
     void converge() {
         int quiet = 0;
         for (int i = 0; i < 300 && quiet < 12; i++) {
@@ -35,7 +35,7 @@ final class Crews {
         assertThat(quiet).as("converged").isEqualTo(12);
     }
 
-    /** Whether there was something to do. */
+    /** Reconciles the services; returns whether there was a plan. */
     boolean reconcile() {
         List<Service> services = lab.state()
                 .services()
@@ -58,15 +58,15 @@ final class Crews {
         return plan != null;
     }
 
-    /** Whether there was something to report. */
+    /** Reports pending and stopping tasks as their agents would; returns whether there were any. */
     boolean obey() {
-        List<Task> news = lab.state()
+        List<Task> unreported = lab.state()
                 .aliveIn(Lab.CLUSTER)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                 .toList();
-        news.forEach(task ->
+        unreported.forEach(task ->
                 lab.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
-        return !news.isEmpty();
+        return !unreported.isEmpty();
     }
 
     /** Tasks of a service that should run. */

@@ -38,7 +38,7 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
-/** A leader that plans for the daemons and services of a lab, and agents that do as they are told. */
+/** Simulates the leader and the agents for the managed daemons and services of a {@link Lab}. */
 final class DaemonCrew {
     static final String POOL = "pool";
     static final ServiceKey AGENT = ServiceKey.ofDaemon(Lab.CLUSTER, "agent");
@@ -126,7 +126,7 @@ final class DaemonCrew {
         lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), status));
     }
 
-    /** Plans, obedience and time, until nothing changes any more. */
+    /** Reconciles, reports and advances time until nothing changes. */
     void converge() {
         int quiet = 0;
         for (int i = 0; i < 400 && quiet < 7; i++) {
@@ -145,7 +145,7 @@ final class DaemonCrew {
         return planned || observed;
     }
 
-    /** Everything that the leader proposes, until it proposes nothing. */
+    /** Applies the leader's proposals until there are none. */
     boolean plan() {
         boolean any = false;
         for (int i = 0; i < 50; i++) {
@@ -174,18 +174,18 @@ final class DaemonCrew {
     }
 
     private boolean obey() {
-        List<Task> news = lab.state()
+        List<Task> unreported = lab.state()
                 .tasks()
                 .values()
                 .filter(Task::alive)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                 .filter(task -> lab.machine(task.worker()).connected())
                 .toList();
-        for (Task task : news) {
+        for (Task task : unreported) {
             boolean runs = task.wanted() && !broken.contains(task.taskDefinition());
             lab.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : (Integer) 143);
         }
-        return !news.isEmpty();
+        return !unreported.isEmpty();
     }
 
     ManagedDaemon daemon() {
@@ -220,7 +220,7 @@ final class DaemonCrew {
                 .orElseThrow();
     }
 
-    /** Tries to start another task on a machine. */
+    /** Tries to start a task other than the daemon's on a worker. */
     @Nullable TaskId other(WorkerId worker) {
         TaskDefinitionKey job = lab.definition("job", Lab.SMALL);
         Reply reply = lab.apply(lab.run(job, worker, null));
@@ -237,7 +237,7 @@ final class DaemonCrew {
                 .toList();
     }
 
-    /** How many machines have been draining at the same time. */
+    /** The maximum number of workers that were draining at the same time. */
     int mostDraining() {
         return mostDraining;
     }

@@ -30,7 +30,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
-/** Services that want a task on each machine. */
+/** Tests daemon services, which run a task on each container instance. */
 class DaemonTest {
     private static final int STEPS = 150;
 

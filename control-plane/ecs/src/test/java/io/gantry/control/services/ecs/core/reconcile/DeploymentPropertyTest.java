@@ -30,7 +30,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookStage;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 
-/** However a service is deployed, and whatever happens meanwhile, the rules hold and it ends. */
+/** Checks that deployments keep their invariants and terminate, under random strategies and events. */
 class DeploymentPropertyTest {
     private static final int STEPS = 250;
     private static final int MOST_PLANS = 30;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Machines that are emptied with a deadline, or at a pace. */
+/** Tests draining with a deadline or a rate limit. */
 class DrainPaceTest {
     private static final ServiceKey API = new ServiceKey(Lab.CLUSTER, "api");
 

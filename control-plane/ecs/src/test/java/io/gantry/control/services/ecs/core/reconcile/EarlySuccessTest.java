@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
-/** Rolling deployments that are complete before all of their tasks are there. */
+/** Tests rolling deployments that succeed before all of their tasks run. */
 class EarlySuccessTest {
     private final Lab lab = new Lab(5);
     private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which tasks are fenced, and how that changes while they run. */
+/** Tests which tasks are fenced, and how that changes while they run. */
 class FencingTest {
     private static final Policy ALL = Policy.DEFAULT;
     private static final Policy AUTO = ALL.withSelectiveFencing(true);

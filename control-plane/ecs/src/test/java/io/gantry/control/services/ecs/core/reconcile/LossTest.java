@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** What becomes of tasks whose worker stays away, and of those whose worker comes back. */
+/** Tests the tasks of a disconnected worker, both when it stays away and when it reconnects. */
 class LossTest {
     private static final String LEASES = "gantry.capability.lease";
 

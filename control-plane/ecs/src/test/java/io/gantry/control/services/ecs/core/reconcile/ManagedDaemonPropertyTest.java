@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever happens to machines, tasks and daemons: one task on each, before all others. */
+/** Checks under random events that each container instance gets one daemon task, before other tasks. */
 class ManagedDaemonPropertyTest {
     private static final int STEPS = 500;
 

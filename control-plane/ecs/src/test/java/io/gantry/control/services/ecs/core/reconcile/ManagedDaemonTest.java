@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** Managed daemons: where they run, and who has to wait for them. */
+/** Tests where managed daemons run, and which tasks wait for them. */
 class ManagedDaemonTest {
     private final Lab lab = new Lab(7);
     private final DaemonCrew crew = new DaemonCrew(lab);

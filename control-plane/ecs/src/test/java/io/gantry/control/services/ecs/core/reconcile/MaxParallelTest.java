@@ -34,9 +34,10 @@ class MaxParallelTest {
     }
 
     private int beginning() {
-        ServiceTasks census = ServiceTasks.of(lab.state(), lab.service());
-        return (int)
-                census.current().stream().filter(task -> !census.healthy(task)).count();
+        ServiceTasks serviceTasks = ServiceTasks.of(lab.state(), lab.service());
+        return (int) serviceTasks.current().stream()
+                .filter(task -> !serviceTasks.healthy(task))
+                .count();
     }
 
     @ParameterizedTest

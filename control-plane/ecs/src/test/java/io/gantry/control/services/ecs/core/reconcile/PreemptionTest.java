@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 
-/** The tag {@code gantry:priority}: important tasks take the room of others. */
+/** Tests the tag {@code gantry:priority}: tasks preempt those of lower priority. */
 class PreemptionTest {
     private static final ServiceKey HIGH = new ServiceKey(Lab.CLUSTER, "high");
     private static final ServiceKey LOW = new ServiceKey(Lab.CLUSTER, "low");

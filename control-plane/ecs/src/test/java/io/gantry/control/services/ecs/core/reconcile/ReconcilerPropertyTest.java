@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever happens to a service, its plans keep the rules, and come to an end. */
+/** Checks that a service's plans keep their invariants and converge, under random events. */
 class ReconcilerPropertyTest {
     private static final int STEPS = 400;
     private static final int MOST_PLANS = 30;

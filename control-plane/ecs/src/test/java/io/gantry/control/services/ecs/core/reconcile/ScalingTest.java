@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
-/** How tasks of a service lie while it grows and shrinks. */
+/** Tests the distribution of a service's tasks while it scales out and in. */
 class ScalingTest {
     private static final String ZONE = "ecs.availability-zone";
 

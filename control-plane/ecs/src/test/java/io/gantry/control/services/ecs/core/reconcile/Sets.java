@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AvailabilityZoneRebalancing;
 
-/** Somebody who deploys the service of a lab by task sets. */
+/** Deploys the service of a {@link Lab} with task sets, as an external deployment controller would. */
 final class Sets {
     private final Lab lab;
 

@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookStage;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 
-/** Deployments by stages, from their beginning to their end, one way or the other. */
+/** Tests staged deployments from their start to their completion or rollback. */
 class StagesTest {
     private static final int DESIRED = 3;
 
@@ -99,7 +99,7 @@ class StagesTest {
         look();
     }
 
-    /** Leaders plan, agents obey and time passes, until the deployment is over. */
+    /** Reconciles, reports and advances time until the deployment is over. */
     private void finish() {
         runUntil(null);
     }

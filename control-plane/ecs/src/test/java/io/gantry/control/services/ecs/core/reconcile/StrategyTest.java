@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.ecs.model.CapacityProvider;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 import software.amazon.awssdk.services.ecs.model.Service;
 
-/** Services whose tasks are shared by capacity providers. */
+/** Tests services whose tasks are split among capacity providers. */
 class StrategyTest {
     private Lab lab = new Lab(1);
     private Crew crew = new Crew(lab);

@@ -23,7 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever is done to task sets and machines, each set has its share in the end, and no more. */
+/** Checks that each task set converges to its share, under random changes to task sets and workers. */
 class TaskSetPropertyTest {
     private static final int STEPS = 400;
 
@@ -120,15 +120,15 @@ class TaskSetPropertyTest {
                     .forEach(id -> lab.apply(new TaskCommand.StopTask(id, "UserInitiated", "enough")));
         }
 
-        private void obey(boolean well) {
+        private void obey(boolean succeed) {
             lab.state()
                     .aliveOf(Lab.WEB)
                     .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                    .filter(_ -> well || random.nextBoolean())
+                    .filter(_ -> succeed || random.nextBoolean())
                     .toList()
                     .forEach(task -> lab.observe(
                             task.id(),
-                            task.wanted() && (well || random.nextInt(6) > 0) ? Status.RUNNING : Status.STOPPED,
+                            task.wanted() && (succeed || random.nextInt(6) > 0) ? Status.RUNNING : Status.STOPPED,
                             task.wanted() ? null : 143));
         }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.ecs.model.CapacityProvider;
 
-/** Services that somebody else deploys, in virtual time. */
+/** Tests services with an external deployment controller, in virtual time. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class TaskSetTest {
     private static final String PROVIDER = "gantry.capacity-provider";

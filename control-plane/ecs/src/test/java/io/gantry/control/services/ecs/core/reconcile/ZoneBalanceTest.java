@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.Service;
 
-/** Services that keep their zones even. */
+/** Tests the rebalancing of services across Availability Zones. */
 class ZoneBalanceTest {
     private final Lab lab = new Lab(9);
     private final Crew crew = new Crew(lab);

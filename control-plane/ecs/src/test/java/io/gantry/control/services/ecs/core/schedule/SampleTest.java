@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 
-/** Plans for so many machines that not all of them are looked at. */
+/** Tests plans for clusters so large that the planner samples their container instances. */
 class SampleTest {
     private static final int MACHINES = 2_400;
     private static final String ZONE = "ecs.availability-zone";

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a proposal says, a task does not come where it may not be. */
+/** Checks that apply rejects a proposed placement that violates a constraint. */
 class ConstraintsJudgedTest {
     private final Lab lab = new Lab(9);
     private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Capacity that is taken back. */
+/** Tests container instances that get an interruption notice. */
 class InterruptionTest {
     private static final long NOTICE_MILLIS = 120_000;
 

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
- * What users are told of the end of a task. The containers {@code main} and {@code twin} are essential, {@code init}
+ * Tests the stop code and reason of a task. The containers {@code main} and {@code twin} are essential, {@code init}
  * and {@code side} are not.
  */
 class StopCauseTest {
@@ -98,8 +98,8 @@ class StopCauseTest {
         return new ContainerSeen(name, Status.RUNNING, null, null, "r", null, null, null);
     }
 
-    private static Step report(Status status, @Nullable String told, ContainerSeen... containers) {
-        return test -> test.lab.report(test.id, status, told, containers);
+    private static Step report(Status status, @Nullable String agentReason, ContainerSeen... containers) {
+        return test -> test.lab.report(test.id, status, agentReason, containers);
     }
 
     private static Step stopped(ContainerSeen... containers) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What ECS tells of the points in a task's life, on every way through it. */
+/** Tests a task's timestamps on every path through its lifecycle. */
 class TaskTimesTest {
     private final Lab lab = new Lab(1);
     private final WorkerId worker = lab.worker(1024, 1024, Map.of());

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** Random commands, sensible and not, on one state: whatever is counted must always be right. */
+/** Applies random commands, valid and invalid, to one state, and checks that its counters stay correct. */
 class TransitionsPropertyTest {
     private static final int STEPS = 1_500;
     private static final String LEASES = "gantry.capability.lease";
@@ -215,9 +215,9 @@ class TransitionsPropertyTest {
             if (service != null) {
                 var plan = Reconciler.next(lab.state(), service, lab.ids, lab.random);
                 if (plan != null) {
-                    List<TaskId> shielded = shielded();
+                    List<TaskId> protectedTasks = shielded();
                     lab.apply(plan);
-                    assertThat(shielded).allMatch(task -> lab.task(task).wanted());
+                    assertThat(protectedTasks).allMatch(task -> lab.task(task).wanted());
                 }
             }
         }
