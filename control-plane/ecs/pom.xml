@@ -12,6 +12,11 @@
     <artifactId>control-plane-ecs</artifactId>
     <name>Gantry control plane: ECS</name>
 
+    <properties>
+        <!-- The property tests compute long enough for the optimizing compiler to pay off. -->
+        <test.jit>-XX:+TieredCompilation</test.jit>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>

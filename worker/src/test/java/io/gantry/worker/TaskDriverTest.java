@@ -115,7 +115,7 @@ final class TaskDriverTest {
                 });
     }
 
-    private void happen(AgentEvent event) {
+    private void postEvent(AgentEvent event) {
         driver().post(event);
         time.settle();
     }
@@ -127,9 +127,9 @@ final class TaskDriverTest {
                 .build();
         driver().assign(List.of(
                 AcsTask.run(ARN, "web", "1").containers(List.of(web)).build()));
-        happen(new AgentEvent.Pulled(KEY, null));
-        happen(new AgentEvent.Created(KEY, "c1"));
-        happen(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
+        postEvent(new AgentEvent.Pulled(KEY, null));
+        postEvent(new AgentEvent.Created(KEY, "c1"));
+        postEvent(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
     }
 
     private static void run(String... command) throws Exception {
@@ -162,7 +162,7 @@ final class TaskDriverTest {
             assertThat(reports).extracting(TaskReport::status).containsExactly(TaskStatus.RUNNING);
             driver().reportAcknowledged(ARN, 1);
             Path filler = fill(disk);
-            happen(new AgentEvent.Exited(KEY, new Exit(3, null, clock.nowMillis())));
+            postEvent(new AgentEvent.Exited(KEY, new Exit(3, null, clock.nowMillis())));
             time.advance(Duration.ofSeconds(5));
             assertThat(reports).as("nothing is told that is not remembered").hasSize(1);
             Files.delete(filler);
@@ -184,7 +184,7 @@ final class TaskDriverTest {
     /** What happens on a full disk is not overtaken by what happens once there is room again. */
     @Test
     void whatCouldNotBeRememberedGoesBeforeWhatCameLater() {
-        var disk = new Filling(journal());
+        var disk = new FillableJournal(journal());
         var filled = new TaskDriver(
                 new Agent(AgentSettings.defaults()),
                 disk,
@@ -197,7 +197,7 @@ final class TaskDriverTest {
         filled.reportTo(reports::add, _ -> {});
         driver = filled;
         disk.full = true;
-        happen(new AgentEvent.Restarted(List.of()));
+        postEvent(new AgentEvent.Restarted(List.of()));
         disk.full = false;
         run();
         time.advance(Duration.ofMinutes(1));
@@ -205,11 +205,11 @@ final class TaskDriverTest {
     }
 
     /** A journal that simulates a full disk on demand. */
-    private static final class Filling implements Journal {
+    private static final class FillableJournal implements Journal {
         private final Journal real;
         private boolean full;
 
-        Filling(Journal real) {
+        FillableJournal(Journal real) {
             this.real = real;
         }
 
@@ -276,8 +276,8 @@ final class TaskDriverTest {
                 .containers(List.of(web))
                 .leaseMillis(54_000L)
                 .build()));
-        happen(new AgentEvent.Pulled(KEY, null));
-        happen(new AgentEvent.Created(KEY, "c1"));
+        postEvent(new AgentEvent.Pulled(KEY, null));
+        postEvent(new AgentEvent.Created(KEY, "c1"));
         return leased;
     }
 
@@ -309,7 +309,7 @@ final class TaskDriverTest {
     private TaskDriver running() {
         TaskDriver leased = leased(fence(directory.resolve("fence")));
         leased.leaseRenewed(leased.leaseStamp());
-        happen(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
+        postEvent(new AgentEvent.Started(KEY, new RuntimeFacts("c1", null, null, List.of(), null, clock.nowMillis())));
         return leased;
     }
 
@@ -320,7 +320,7 @@ final class TaskDriverTest {
         time.settle();
         // The worker was paused for a minute; the first it hears of is the end of its container.
         bootCentis += 6_000;
-        happen(new AgentEvent.Exited(KEY, new Exit(137, null, clock.nowMillis())));
+        postEvent(new AgentEvent.Exited(KEY, new Exit(137, null, clock.nowMillis())));
         assertThat(reports.getLast().status()).isEqualTo(TaskStatus.STOPPED);
         assertThat(reports.getLast().reason()).isEqualTo(AcsTask.LEASE_EXPIRED);
         assertThat(directory.resolve("fence/tasks")).isEmptyDirectory();
@@ -377,7 +377,7 @@ final class TaskDriverTest {
         run();
         driver().reportAcknowledged(ARN, 1);
         driver().assign(List.of(AcsTask.stop(ARN)));
-        happen(new AgentEvent.Failed(KEY, AgentEvent.Stage.STOP, "no"));
+        postEvent(new AgentEvent.Failed(KEY, AgentEvent.Stage.STOP, "no"));
         assertThat(orders).filteredOn("stop"::equals).hasSize(1);
         time.advance(Duration.ofSeconds(1));
         clockAheadMillis = -Duration.ofHours(5).toMillis();
@@ -391,7 +391,7 @@ final class TaskDriverTest {
         driver().watchClock();
         run();
         driver().reportAcknowledged(ARN, 1);
-        happen(new AgentEvent.Exited(KEY, new Exit(0, null, clock.nowMillis())));
+        postEvent(new AgentEvent.Exited(KEY, new Exit(0, null, clock.nowMillis())));
         driver().reportAcknowledged(ARN, 2);
         clockAheadMillis = Duration.ofHours(5).toMillis();
         time.advance(Duration.ofHours(2));

@@ -103,8 +103,7 @@ final class DeclarationTablesTest {
             /** %s */
             final class ReadActions {
                 /** Matches the actions of exactly those operations that are declared as reads. */
-                static final String PATTERNS =
-                        \"""
+                static final String PATTERNS = \"""
             %s            \""";
 
                 private ReadActions() {}

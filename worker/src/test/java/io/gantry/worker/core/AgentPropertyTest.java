@@ -38,7 +38,7 @@ final class AgentPropertyTest {
         private final Agent agent = new Agent(AgentSettings.defaults());
         private final List<AgentEvent> pending = new ArrayList<>();
         private final Set<ContainerKey> alive = new HashSet<>();
-        private final Map<String, TaskStatus> told = new HashMap<>();
+        private final Map<String, TaskStatus> reported = new HashMap<>();
         private AgentState state = AgentState.EMPTY;
 
         /** What a restart finds at the least. */
@@ -55,7 +55,7 @@ final class AgentPropertyTest {
                 take(new AgentEvent.Assigned(randomTask("t" + i)));
             }
             for (int step = 0; step < 200; step++) {
-                happen();
+                randomStep();
             }
             for (int i = 0; i < 3; i++) {
                 take(new AgentEvent.Assigned(AcsTask.stop(Scenario.arn("t" + i))));
@@ -90,7 +90,7 @@ final class AgentPropertyTest {
             return task(id, containers.toArray(AcsContainer[]::new));
         }
 
-        private void happen() {
+        private void randomStep() {
             now += random.nextInt(2_000);
             switch (random.nextInt(12)) {
                 case 0 -> take(new AgentEvent.Tick());
@@ -163,7 +163,7 @@ final class AgentPropertyTest {
                 case AgentAction.Stop stop -> exit(stop.key(), 143);
                 case AgentAction.RemoveStray stray -> alive.remove(stray.key());
                 case AgentAction.RemoveTask _, AgentAction.PublishHealth _ -> {}
-                case AgentAction.Report report -> tell(report.report());
+                case AgentAction.Report report -> checkReport(report.report());
                 case AgentAction.Release release ->
                     assertThat(alive)
                             .as("all ended before their task is released")
@@ -189,10 +189,10 @@ final class AgentPropertyTest {
             }
         }
 
-        private void tell(TaskReport report) {
-            TaskStatus before = told.getOrDefault(report.taskArn(), TaskStatus.PENDING);
+        private void checkReport(TaskReport report) {
+            TaskStatus before = reported.getOrDefault(report.taskArn(), TaskStatus.PENDING);
             assertThat(report.status()).isGreaterThanOrEqualTo(before);
-            told.put(report.taskArn(), report.status());
+            reported.put(report.taskArn(), report.status());
             pending.add(new AgentEvent.ReportAcknowledged(report.taskArn(), report.number()));
         }
 

@@ -107,7 +107,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
                         firelens,
                         () -> "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
                 injected,
-                this::happened);
+                this::recordEvent);
         runtime.adopt();
     }
 
@@ -226,7 +226,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
         return new ContainerKey(arn, container.name());
     }
 
-    private void happened(AgentEvent event) {
+    private void recordEvent(AgentEvent event) {
         synchronized (events) {
             events.add(event);
             events.notifyAll();

@@ -175,11 +175,11 @@ final class ProcessRuntimeTest {
         next(AgentEvent.Exited.class);
 
         long child = Long.parseLong(output(facts).strip());
-        awaitTrue(
-                () -> ProcessHandle.of(child).filter(ProcessRuntimeTest::lives).isEmpty());
+        awaitTrue(() ->
+                ProcessHandle.of(child).filter(ProcessRuntimeTest::isAlive).isEmpty());
     }
 
-    private static boolean lives(ProcessHandle handle) {
+    private static boolean isAlive(ProcessHandle handle) {
         ProcStat stat = ProcStat.of(handle.pid());
         return stat != null && !stat.isDead();
     }

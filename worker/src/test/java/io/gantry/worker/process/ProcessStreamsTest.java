@@ -176,7 +176,7 @@ final class ProcessStreamsTest {
         var other = new FakeStreamPeer();
         CompletableFuture<Integer> code = begin(other, "sh", "-c", "cat - file; echo $GREETING; echo err >&2; exit 5");
         other.type("typed\n");
-        other.typeNoMore();
+        other.closeInput();
         assertThat(code.join()).isEqualTo(5);
         assertThat(other.stdout()).isEqualTo("typed\nhere\nhello\n");
         assertThat(other.stderr()).isEqualTo("err\n");

@@ -85,7 +85,7 @@ public final class FakeStreamPeer implements StreamPeer {
         keys.flush();
     }
 
-    public void typeNoMore() throws IOException {
+    public void closeInput() throws IOException {
         keys.close();
     }
 
@@ -93,7 +93,7 @@ public final class FakeStreamPeer implements StreamPeer {
         reading = false;
     }
 
-    public synchronized void readOn() {
+    public synchronized void resumeReading() {
         reading = true;
         notifyAll();
     }

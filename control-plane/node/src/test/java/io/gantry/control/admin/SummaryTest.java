@@ -11,7 +11,7 @@ import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.sts.Iam;
@@ -28,13 +28,20 @@ class SummaryTest {
 
     @Test
     void servicesAndWorkersHaveTheirCounts() {
-        var lab = new Lab(7);
-        WorkerId worker = lab.worker(4096, 2048, Map.of("ecs.availability-zone", "zone-a"));
-        lab.createService(lab.definition("app", Lab.SMALL), 2, 100, 200);
-        lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
-        lab.observe(lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id(), Task.Status.RUNNING, null);
+        var fixture = new CoreFixture(7);
+        WorkerId worker = fixture.worker(4096, 2048, Map.of("ecs.availability-zone", "zone-a"));
+        fixture.createService(fixture.definition("app", CoreFixture.SMALL), 2, 100, 200);
+        fixture.apply(Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random));
+        fixture.observe(
+                fixture.state()
+                        .aliveOf(CoreFixture.WEB)
+                        .findFirst()
+                        .orElseThrow()
+                        .id(),
+                Task.Status.RUNNING,
+                null);
 
-        JsonNode summary = new Summary(new WhyTest.Copy(lab)).answer(REQUEST);
+        JsonNode summary = new Summary(new WhyTest.Copy(fixture)).answer(REQUEST);
 
         assertThat(summary.path("services")).hasSize(1);
         assertThat(members(summary.path("services").get(0)))
@@ -63,7 +70,7 @@ class SummaryTest {
                         "memory",
                         2048,
                         "freeCpu",
-                        4096 - 2 * Lab.SMALL.resources().cpuUnits(),
+                        4096 - 2 * CoreFixture.SMALL.resources().cpuUnits(),
                         "tasks",
                         2,
                         "groups",

@@ -7,7 +7,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorRefused;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
@@ -27,26 +27,26 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 class WhyTest {
-    private final Lab lab = new Lab(7);
-    private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(7);
+    private final TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
 
     private static ObjectNode ask() {
-        return JsonNodeFactory.instance.objectNode().put("cluster", Lab.CLUSTER);
+        return JsonNodeFactory.instance.objectNode().put("cluster", CoreFixture.CLUSTER);
     }
 
     private JsonNode why(String subject) {
-        return new Why(new Copy(lab)).answer(ask().put("subject", subject));
+        return new Why(new Copy(fixture)).answer(ask().put("subject", subject));
     }
 
     private JsonNode foresee(ObjectNode request) {
-        return new PlanCall(new Copy(lab), lab.ids, new Random(1)).answer(request);
+        return new PlanCall(new Copy(fixture), fixture.ids, new Random(1)).answer(request);
     }
 
     @Test
     void aTaskIsExplainedAsIfItWerePlacedNow() {
-        WorkerId here = lab.worker(256, 4096, Map.of());
-        lab.worker(100, 4096, Map.of());
-        var task = lab.started(lab.apply(lab.run(app, here, null)));
+        WorkerId here = fixture.worker(256, 4096, Map.of());
+        fixture.worker(100, 4096, Map.of());
+        var task = fixture.started(fixture.apply(fixture.run(app, here, null)));
         JsonNode answer = why(task.toString().substring(0, 20));
         assertThat(answer.path("lines").get(0).asString()).contains(here.toString());
         assertThat(answer.path("workers")).hasSize(2);
@@ -59,8 +59,8 @@ class WhyTest {
 
     @Test
     void aServiceIsExplainedByItsNextTask() {
-        lab.worker(100, 4096, Map.of());
-        lab.createService(app, 1, 100, 200);
+        fixture.worker(100, 4096, Map.of());
+        fixture.createService(app, 1, 100, 200);
         JsonNode answer = why("web");
         assertThat(answer.path("lines").get(0).asString()).contains("1 missing");
         assertThat(answer.path("workers").get(0).path("rank").asInt()).isZero();
@@ -69,14 +69,18 @@ class WhyTest {
 
     @Test
     void crashesAreNamedWithTheirExitCode() {
-        lab.worker(4096, 4096, Map.of());
-        lab.createService(app, 1, 100, 200);
+        fixture.worker(4096, 4096, Map.of());
+        fixture.createService(app, 1, 100, 200);
         for (int i = 0; i < 5; i++) {
-            lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
-            var task = lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id();
-            lab.observe(task, Task.Status.RUNNING, null);
-            lab.pass(java.time.Duration.ofSeconds(2));
-            lab.observe(task, Task.Status.STOPPED, 1);
+            fixture.apply(Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random));
+            var task = fixture.state()
+                    .aliveOf(CoreFixture.WEB)
+                    .findFirst()
+                    .orElseThrow()
+                    .id();
+            fixture.observe(task, Task.Status.RUNNING, null);
+            fixture.pass(java.time.Duration.ofSeconds(2));
+            fixture.observe(task, Task.Status.STOPPED, 1);
         }
         assertThat(why("web").path("lines").toString())
                 .contains("5 tasks of deployment", "after 2 s", "main exited with code 1");
@@ -84,26 +88,30 @@ class WhyTest {
 
     @Test
     void aRunningContainerThatFailsItsHealthCheckIsACause() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         var main = ContainerDefinition.builder()
                 .name("main")
                 .image("app")
                 .essential(true)
                 .healthCheck(check -> check.command("CMD", "false"))
                 .build();
-        lab.createService(
-                lab.definition(
+        fixture.createService(
+                fixture.definition(
                         TaskDefinition.builder()
                                 .family("checked")
                                 .containerDefinitions(main)
                                 .build(),
-                        Lab.SMALL),
+                        CoreFixture.SMALL),
                 1,
                 100,
                 200);
-        lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
-        var task = lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id();
-        lab.report(
+        fixture.apply(Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random));
+        var task = fixture.state()
+                .aliveOf(CoreFixture.WEB)
+                .findFirst()
+                .orElseThrow()
+                .id();
+        fixture.report(
                 task,
                 Task.Status.RUNNING,
                 null,
@@ -115,17 +123,18 @@ class WhyTest {
 
     @Test
     void aServiceOfTaskSetsIsExplainedBySets() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
                 .deploymentController(d -> d.type("EXTERNAL"))
                 .build();
-        lab.apply(new ServiceCommand.CreateService(Lab.WEB, spec, 4, List.of(), null, 0, null, ""));
+        fixture.apply(new ServiceCommand.CreateService(CoreFixture.WEB, spec, 4, List.of(), null, 0, null, ""));
         assertThat(why("web").path("lines").get(0).asString()).contains("0 tasks wanted");
         var set = software.amazon.awssdk.services.ecs.model.TaskSet.builder()
                 .launchType("EC2")
                 .scale(TaskSet.percent(50))
                 .build();
-        lab.apply(new ServiceCommand.CreateTaskSet(Lab.WEB, lab.ids.deployment(), app, set, List.of(), null, ""));
+        fixture.apply(new ServiceCommand.CreateTaskSet(
+                CoreFixture.WEB, fixture.ids.deployment(), app, set, List.of(), null, ""));
         JsonNode answer = why("web");
         assertThat(answer.path("lines").get(0).asString()).contains("2 tasks wanted", "2 missing");
         assertThat(answer.path("workers").get(0).path("rank").asInt()).isEqualTo(1);
@@ -140,13 +149,13 @@ class WhyTest {
 
     @Test
     void whatTagsOfOursDecideIsTold() {
-        WorkerId worker = lab.worker(256, 4096, Map.of());
-        lab.apply(lab.run(app, worker, null));
-        lab.createService(
+        WorkerId worker = fixture.worker(256, 4096, Map.of());
+        fixture.apply(fixture.run(app, worker, null));
+        fixture.createService(
                 app,
                 1,
                 spec -> {},
-                Lab.WEB,
+                CoreFixture.WEB,
                 Map.of(
                         "gantry:priority", "70",
                         "gantry:avoid", "family:batch",
@@ -163,8 +172,8 @@ class WhyTest {
 
     @Test
     void updatesAndDrainsAreForeseen() {
-        WorkerId worker = lab.worker(4096, 4096, Map.of());
-        lab.createService(app, 0, 100, 200);
+        WorkerId worker = fixture.worker(4096, 4096, Map.of());
+        fixture.createService(app, 0, 100, 200);
         JsonNode update = foresee(
                 ask().put("action", "update-service").put("service", "web").put("desiredCount", 2));
         assertThat(update.path("settled").asBoolean()).isTrue();
@@ -186,11 +195,11 @@ class WhyTest {
                 .hasMessageContaining("no active task definition");
     }
 
-    /** A node whose copy is that of a lab. */
-    record Copy(Lab lab) implements Replica {
+    /** A node whose state is that of a fixture. */
+    record Copy(CoreFixture fixture) implements Replica {
         @Override
         public State state() {
-            return lab.state().state();
+            return fixture.state().state();
         }
 
         @Override

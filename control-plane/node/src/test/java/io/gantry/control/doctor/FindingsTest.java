@@ -6,7 +6,7 @@ import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.Diagnosis;
 import io.gantry.common.doctor.Probe;
 import io.gantry.common.doctor.Probe.Kind;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,11 +72,11 @@ final class FindingsTest {
 
     @Test
     void aGuaranteeThatWorkersHaveNotRegisteredIsNamedOnce() {
-        var lab = new Lab(1);
+        var fixture = new CoreFixture(1);
         var machines = new ArrayList<Machine>();
         for (int number = 0; number < 7; number++) {
             var attributes = Map.of("gantry.worker-name", "w" + number, "gantry.capability.ephemeral-storage", "");
-            machines.add(Machine.worker(lab.machine(lab.worker(1, 1, attributes)), CheckReport.EMPTY));
+            machines.add(Machine.worker(fixture.machine(fixture.worker(1, 1, attributes)), CheckReport.EMPTY));
         }
         List<Diagnosis.Entry> entries = new Findings(machines).about(null, 0).findings();
         assertThat(entries).hasSize(1);

@@ -5,7 +5,7 @@ import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Transitions;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.io.IOException;
@@ -26,19 +26,19 @@ final class DerivationBenchmark {
     private static final int ROUNDS = 8;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final Lab lab = new Lab(1);
+    private final CoreFixture fixture = new CoreFixture(1);
     private final ClusterState begin;
     private final List<Command> commands = new ArrayList<>();
 
     private DerivationBenchmark() {
-        TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
+        TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
         var machines = new ArrayList<WorkerId>();
         for (int i = 0; i < MACHINES; i++) {
-            machines.add(lab.worker(64 * 256, 64 * 128, Map.of()));
+            machines.add(fixture.worker(64 * 256, 64 * 128, Map.of()));
         }
-        begin = lab.state();
+        begin = fixture.state();
         for (int i = 0; i < TASKS; i++) {
-            commands.add(lab.run(web, machines.get(i % MACHINES), null));
+            commands.add(fixture.run(web, machines.get(i % MACHINES), null));
         }
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.io.ByteArrayInputStream;
@@ -49,14 +49,14 @@ class RecorderTest {
 
     private void live(@Nullable AccountRegion namespace) {
         history.clear();
-        var lab = new Lab(3, namespace);
-        TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-        history.add(lab.whole());
+        var fixture = new CoreFixture(3, namespace);
+        TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+        history.add(fixture.globalState());
         for (int i = 0; i < 10; i++) {
-            var machine = lab.worker(1024, 1024, Map.of());
-            history.add(lab.whole());
-            lab.apply(lab.run(web, machine, null));
-            history.add(lab.whole());
+            var machine = fixture.worker(1024, 1024, Map.of());
+            history.add(fixture.globalState());
+            fixture.apply(fixture.run(web, machine, null));
+            history.add(fixture.globalState());
         }
     }
 

@@ -193,7 +193,7 @@ final class DockerStreamsTest {
         for (int i = 0; i < 500; i++) {
             other.type(line);
         }
-        other.typeNoMore();
+        other.closeInput();
         assertThat(code.join()).isZero();
         assertThat(other.stdout()).isEqualTo(line.repeat(500) + "end\n");
     }
@@ -225,7 +225,7 @@ final class DockerStreamsTest {
                 begin(id, shell("busybox dd if=/dev/zero bs=1024 count=65536 2>/dev/null"), other);
         other.awaitWaiting();
         assertThat(code).isNotDone();
-        other.readOn();
+        other.resumeReading();
         assertThat(code.join()).isZero();
         assertThat(other.stdout()).hasSize(64 << 20);
     }

@@ -42,7 +42,7 @@ public final class LocalLog extends MemoryLog {
     }
 
     /** Applies a competing command just before the next one that is submitted. */
-    public void squeezeIn(Command command) {
+    public void insertBeforeNext(Command command) {
         before.add(command);
     }
 

@@ -5,7 +5,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
-import io.gantry.control.services.ecs.core.Audit;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public final class VirtualLog implements CommandLog, Replica {
     public Committed apply(Command command) {
         Outcome outcome = Transitions.apply(state, command, time.nowMillis());
         state = outcome.state();
-        Audit.check(ClusterState.of(state));
+        StateInvariants.check(ClusterState.of(state));
         applied.add(command);
         listeners.forEach(listener -> listener.applied(state, outcome.changes()));
         return new Committed(applied.size(), outcome.reply());

@@ -55,7 +55,7 @@ class S3TaggingTest {
                 .resourceARNList("arn:aws:s3:::data")
                 .tags(Map.of("mine", "1"))
                 .build();
-        node.log.squeezeIn(new BucketCommands.Configure(
+        node.log.insertBeforeNext(new BucketCommands.Configure(
                 node.log.state().get(S3State.BUCKETS).get(BUCKET).ref(),
                 "tagging",
                 "{\"TagSet\":[{\"Key\":\"theirs\",\"Value\":\"2\"}]}"));

@@ -13,7 +13,7 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -26,17 +26,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when a node renews a worker's lease. */
 class LeaseTest {
-    private final World world = new World();
-    private final Sessions sessions = new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
-    private final WorkerId worker = world.ids.worker();
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final Sessions sessions =
+            new Sessions(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time, "n1");
+    private final WorkerId worker = cluster.ids.worker();
     private final List<AcsMessage> received = new ArrayList<>();
     private boolean closed;
 
     LeaseTest() {
-        world.log.apply(new InstanceCommand.RegisterWorker(
+        cluster.log.apply(new InstanceCommand.RegisterWorker(
                 worker,
                 false,
-                World.CLUSTER,
+                ClusterFixture.CLUSTER,
                 Map.of(GantryLeaseMessage.CAPABILITY, ""),
                 List.of(),
                 new Resources(4096, 4096),
@@ -64,8 +65,8 @@ class LeaseTest {
                 closed = true;
             }
         };
-        WorkerSession session = sessions.open(worker, world.connect(worker), agent);
-        world.time.settle();
+        WorkerSession session = sessions.open(worker, cluster.connect(worker), agent);
+        cluster.time.settle();
         return session;
     }
 
@@ -78,11 +79,11 @@ class LeaseTest {
 
     private void beat(WorkerSession session, long number) {
         session.received(new GantryHeartbeatMessage(number));
-        world.time.advance(Duration.ofMillis(100));
+        cluster.time.advance(Duration.ofMillis(100));
     }
 
     private Worker row() {
-        return Check.present(world.log.ecs().workers().get(worker), worker);
+        return Check.present(cluster.log.ecs().workers().get(worker), worker);
     }
 
     @Test
@@ -97,10 +98,10 @@ class LeaseTest {
     @Test
     void aNodeThatIsCutOffRenewsNothing() {
         WorkerSession session = open();
-        world.log.fail(true);
+        cluster.log.fail(true);
         beat(session, 1);
         assertThat(leases()).containsExactly(0L);
-        world.log.fail(false);
+        cluster.log.fail(false);
         beat(session, 2);
         assertThat(leases()).containsExactly(0L, 2L);
     }
@@ -108,9 +109,9 @@ class LeaseTest {
     @Test
     void aSessionThatTheClusterHasEndedRenewsNothing() {
         WorkerSession session = open();
-        world.log.apply(new InstanceCommand.DisconnectWorker(worker, session.number()));
+        cluster.log.apply(new InstanceCommand.DisconnectWorker(worker, session.number()));
         session.received(new GantryHeartbeatMessage(1));
-        world.time.settle();
+        cluster.time.settle();
         assertThat(leases()).containsExactly(0L);
         assertThat(closed).isTrue();
     }
@@ -118,9 +119,9 @@ class LeaseTest {
     @Test
     void aSessionThatAnotherOneHasReplacedRenewsNothing() {
         WorkerSession session = open();
-        world.connect(worker);
+        cluster.connect(worker);
         session.received(new GantryHeartbeatMessage(1));
-        world.time.settle();
+        cluster.time.settle();
         assertThat(leases()).containsExactly(0L);
     }
 
@@ -129,19 +130,19 @@ class LeaseTest {
         WorkerSession session = open();
         for (int second = 0; second < 60; second++) {
             beat(session, second + 1);
-            world.time.advance(Duration.ofMillis(900));
+            cluster.time.advance(Duration.ofMillis(900));
         }
         assertThat(closed).isFalse();
-        world.time.advance(Duration.ofSeconds(14));
+        cluster.time.advance(Duration.ofSeconds(14));
         assertThat(closed).isFalse();
-        world.time.advance(Duration.ofSeconds(3));
+        cluster.time.advance(Duration.ofSeconds(3));
         assertThat(closed).isTrue();
         assertThat(row().connected()).isFalse();
         assertThat(row().silentMillis()).isBetween(15_000L, 17_000L);
     }
 
     private List<TaskLease> updatesAfterBeat(WorkerSession session, long number) {
-        world.time.settle();
+        cluster.time.settle();
         received.clear();
         beat(session, number);
         assertThat(received.getFirst()).isEqualTo(new GantryLeaseMessage(number));
@@ -154,29 +155,30 @@ class LeaseTest {
     @Test
     void aRunningTaskLosesItsLeaseAndIsOfferedANewOneUntilItsWorkerConfirms() {
         WorkerSession session = open();
-        world.service(1);
-        Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan"));
+        cluster.service(1);
+        Service service = Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), "service");
+        cluster.log.apply(
+                Check.present(Reconciler.next(cluster.log.ecs(), service, cluster.ids, cluster.random), "plan"));
         assertThat(updatesAfterBeat(session, 1)).map(TaskLease::leaseMillis).containsExactly(54_000L);
         assertThat(updatesAfterBeat(session, 2)).isEmpty();
 
-        world.log.apply(new Command.RaiseLevel(3));
-        world.log.apply(new Command.SetPolicy(Policy.DEFAULT.withSelectiveFencing(true)));
+        cluster.log.apply(new Command.RaiseLevel(3));
+        cluster.log.apply(new Command.SetPolicy(Policy.DEFAULT.withSelectiveFencing(true)));
         assertThat(updatesAfterBeat(session, 3))
                 .map(TaskLease::leaseMillis)
                 .singleElement()
                 .isNull();
 
-        world.log.apply(new Command.SetPolicy(Policy.DEFAULT));
+        cluster.log.apply(new Command.SetPolicy(Policy.DEFAULT));
         List<TaskLease> offered = updatesAfterBeat(session, 4);
         assertThat(updatesAfterBeat(session, 5)).hasSize(1).isEqualTo(offered);
-        assertThat(world.log.ecs().aliveOf(World.WEB))
+        assertThat(cluster.log.ecs().aliveOf(ClusterFixture.WEB))
                 .allMatch(task -> task.loss().kept());
 
         session.received(new AcsMessage.GantryTaskLeasesAck(offered));
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         updatesAfterBeat(session, 6);
-        assertThat(world.log.ecs().aliveOf(World.WEB))
+        assertThat(cluster.log.ecs().aliveOf(ClusterFixture.WEB))
                 .noneMatch(task -> task.loss().kept());
         assertThat(updatesAfterBeat(session, 7)).isEmpty();
     }
@@ -184,11 +186,12 @@ class LeaseTest {
     @Test
     void tasksOfServicesAreToldTheirLeasesAndOthersHaveNone() {
         open();
-        world.service(1);
-        Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan"));
-        world.run(worker);
-        world.time.settle();
+        cluster.service(1);
+        Service service = Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), "service");
+        cluster.log.apply(
+                Check.present(Reconciler.next(cluster.log.ecs(), service, cluster.ids, cluster.random), "plan"));
+        cluster.run(worker);
+        cluster.time.settle();
         assertThat(received)
                 .filteredOn(PayloadMessage.class::isInstance)
                 .flatExtracting(message -> ((PayloadMessage) message).tasks())

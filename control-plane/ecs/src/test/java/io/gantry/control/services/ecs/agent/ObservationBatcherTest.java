@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ObserveTasks;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.time.Duration;
@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ObservationBatcherTest {
-    private final World world = new World();
-    private final ObservationBatcher batcher = new ObservationBatcher(world.log, world.time);
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final ObservationBatcher batcher = new ObservationBatcher(cluster.log, cluster.time);
 
     private List<ObserveTasks> batches() {
-        return world.log.applied().stream()
+        return cluster.log.applied().stream()
                 .filter(ObserveTasks.class::isInstance)
                 .map(ObserveTasks.class::cast)
                 .toList();
@@ -26,43 +26,43 @@ class ObservationBatcherTest {
 
     @Test
     void manyReportsShareFewEntriesAndEachIsAnsweredAfterItIsApplied() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         List<TaskId> tasks = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            tasks.add(world.run(worker));
+            tasks.add(cluster.run(worker));
         }
         for (int round = 0; round < 100; round++) {
             for (TaskId task : tasks) {
-                answers.add(batcher.report(World.observation(task, Status.RUNNING)));
+                answers.add(batcher.report(ClusterFixture.observation(task, Status.RUNNING)));
             }
         }
-        world.time.settle();
+        cluster.time.settle();
         assertThat(answers).noneMatch(CompletableFuture::isDone);
-        world.time.advance(Duration.ofMillis(50));
+        cluster.time.advance(Duration.ofMillis(50));
         assertThat(answers).allMatch(CompletableFuture::isDone);
         assertThat(batches()).hasSizeLessThan(8);
         assertThat(batches()).allMatch(each -> each.observations().size() <= 256);
-        assertThat(world.log.ecs().tasks().values()).allMatch(task -> task.last() == Status.RUNNING);
+        assertThat(cluster.log.ecs().tasks().values()).allMatch(task -> task.last() == Status.RUNNING);
     }
 
     @Test
     void aLoneReportDoesNotWait() {
-        var done = batcher.report(World.observation(world.ids.task(), Status.RUNNING));
-        world.time.advance(Duration.ofMillis(3));
+        var done = batcher.report(ClusterFixture.observation(cluster.ids.task(), Status.RUNNING));
+        cluster.time.advance(Duration.ofMillis(3));
         assertThat(done).isCompleted();
     }
 
     @Test
     void withoutAQuorumTheReporterLearnsItAndLaterReportsGoThrough() {
-        world.log.fail(true);
-        var lost = batcher.report(World.observation(world.ids.task(), Status.RUNNING));
-        world.time.advance(Duration.ofMillis(10));
+        cluster.log.fail(true);
+        var lost = batcher.report(ClusterFixture.observation(cluster.ids.task(), Status.RUNNING));
+        cluster.time.advance(Duration.ofMillis(10));
         assertThat(lost).isCompletedExceptionally();
-        world.log.fail(false);
-        var done = batcher.report(World.observation(world.ids.task(), Status.RUNNING));
-        world.time.advance(Duration.ofMillis(10));
+        cluster.log.fail(false);
+        var done = batcher.report(ClusterFixture.observation(cluster.ids.task(), Status.RUNNING));
+        cluster.time.advance(Duration.ofMillis(10));
         assertThat(done).isCompletedWithValue(null);
     }
 }

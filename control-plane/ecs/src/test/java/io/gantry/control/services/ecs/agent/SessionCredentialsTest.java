@@ -44,7 +44,7 @@ class SessionCredentialsTest extends SessionFixture {
                 .containerDefinitions(c -> c.name("main").image("busybox").memory(128))
                 .build();
         var small = new Footprint(new Resources(256, 128), List.of(), List.of());
-        var reply = world.log.apply(new DefinitionCommand.RegisterTaskDefinition(app, List.of(), small));
+        var reply = cluster.log.apply(new DefinitionCommand.RegisterTaskDefinition(app, List.of(), small));
         return ((EcsReply.Registered) reply.reply()).key();
     }
 
@@ -54,19 +54,19 @@ class SessionCredentialsTest extends SessionFixture {
 
     private SigV4.Key key(RoleCredentials credentials) {
         return Check.present(
-                RoleKeys.of(Check.present(world.log.ecs().realm(), "realm"))
+                RoleKeys.of(Check.present(cluster.log.ecs().realm(), "realm"))
                         .find(
                                 Check.present(credentials.accessKeyId(), "id"),
                                 credentials.sessionToken(),
-                                world.time.now()),
+                                cluster.time.now()),
                 "key");
     }
 
     @Test
     void aTaskWithRolesIsToldWithItsCredentials() {
         open();
-        TaskId task = world.run(worker, withRoles(), null);
-        world.time.settle();
+        TaskId task = cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
         AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
         RoleCredentials application = Check.present(payload.roleCredentials(), "application");
         RoleCredentials execution = Check.present(payload.executionRoleCredentials(), "execution");
@@ -74,7 +74,7 @@ class SessionCredentialsTest extends SessionFixture {
         assertThat(execution.roleArn()).isEqualTo("arn:aws:iam::123456789012:role/pull");
         assertThat(application.credentialsId()).isNotEqualTo(execution.credentialsId());
         assertThat(Instant.parse(Check.present(application.expiration(), "expiration")))
-                .isEqualTo(world.time.now().plus(RoleKeys.LIFETIME).truncatedTo(SECONDS));
+                .isEqualTo(cluster.time.now().plus(RoleKeys.LIFETIME).truncatedTo(SECONDS));
         assertThat(key(application).role())
                 .isEqualTo(new AssumedRole(ROLE, "arn:aws:ecs:us-east-1:123456789012:task/demo/" + task, true));
         assertThat(pushes()).isEmpty();
@@ -87,8 +87,8 @@ class SessionCredentialsTest extends SessionFixture {
                 .taskRoleArn("other")
                 .executionRoleArn("x")
                 .build();
-        world.run(worker, withRoles(), overrides);
-        world.time.settle();
+        cluster.run(worker, withRoles(), overrides);
+        cluster.time.settle();
         AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
         assertThat(payload.roleCredentials())
                 .extracting(RoleCredentials::roleArn)
@@ -101,11 +101,11 @@ class SessionCredentialsTest extends SessionFixture {
     @Test
     void aNewSessionGetsTheCredentialsOfWhatRunsUnderTheirOldIds() {
         open();
-        TaskId task = world.run(worker, withRoles(), null);
-        world.time.settle();
-        world.run(worker);
-        world.time.settle();
-        world.observe(task, Status.RUNNING);
+        TaskId task = cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
+        cluster.run(worker);
+        cluster.time.settle();
+        cluster.observe(task, Status.RUNNING);
         AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
         agent.received.clear();
         open();
@@ -124,20 +124,20 @@ class SessionCredentialsTest extends SessionFixture {
     @Test
     void credentialsAreRefreshedWellBeforeTheyExpireAndNotSooner() {
         WorkerSession session = open();
-        TaskId task = world.run(worker, withRoles(), null);
-        world.time.settle();
-        world.observe(task, Status.RUNNING);
+        TaskId task = cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
+        cluster.observe(task, Status.RUNNING);
         live(session, CredentialPushes.REFRESH.minusMinutes(1));
         assertThat(pushes()).isEmpty();
         live(session, Duration.ofMinutes(2));
         assertThat(pushes()).hasSize(2);
         Duration left = Duration.between(
-                world.time.now(),
+                cluster.time.now(),
                 Instant.parse(
                         Check.present(pushes().getFirst().roleCredentials().expiration(), "expiration")));
         assertThat(left).isGreaterThan(RoleKeys.LIFETIME.minusMinutes(3));
-        world.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
-        world.observe(task, Status.STOPPED);
+        cluster.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        cluster.observe(task, Status.STOPPED);
         live(session, RoleKeys.LIFETIME);
         assertThat(pushes()).hasSize(2);
     }
@@ -146,9 +146,9 @@ class SessionCredentialsTest extends SessionFixture {
     @Test
     void credentialsLastThroughAnOutageOfThreeHoursThatBeginsAtAnyMoment() {
         WorkerSession session = open();
-        TaskId task = world.run(worker, withRoles(), null);
-        world.time.settle();
-        world.observe(task, Status.RUNNING);
+        TaskId task = cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
+        cluster.observe(task, Status.RUNNING);
         AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
 
         for (int minutes = 0; minutes < 7 * 60; minutes += 5) {
@@ -157,27 +157,27 @@ class SessionCredentialsTest extends SessionFixture {
                     ? payload.roleCredentials()
                     : pushes().getLast().roleCredentials();
             assertThat(Instant.parse(held.expiration()))
-                    .isAfter(world.time.now().plus(Duration.ofHours(3).plusMinutes(15)));
+                    .isAfter(cluster.time.now().plus(Duration.ofHours(3).plusMinutes(15)));
         }
     }
 
     @Test
     void rotatingTheRootKeyReplacesCredentialsAtOnceUnderTheirOldIds() {
-        world.log.apply(new Command.RaiseLevel(2));
+        cluster.log.apply(new Command.RaiseLevel(2));
         open();
-        world.run(worker, withRoles(), null);
-        world.time.settle();
+        cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
         AcsTask payload = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
         RoleCredentials old = payload.roleCredentials();
-        var callers = new Callers(world.log, world.time, List.of());
-        String rootId = world.log.state().realm().rootKey().id();
+        var callers = new Callers(cluster.log, cluster.time, List.of());
+        String rootId = cluster.log.state().realm().rootKey().id();
 
         for (String next : List.of("AKIASECOND", "AKIATHIRD")) {
             agent.received.clear();
             var key = new InstallationIdentity.AccessKey(next, "secret of " + next);
-            world.log.apply(new RootKeys.Rotate(rootId, key, 10_000));
+            cluster.log.apply(new RootKeys.Rotate(rootId, key, 10_000));
             rootId = next;
-            world.time.settle();
+            cluster.time.settle();
             assertThat(pushes())
                     .extracting(push -> push.roleCredentials().credentialsId())
                     .containsExactly(
@@ -188,7 +188,7 @@ class SessionCredentialsTest extends SessionFixture {
         RoleCredentials fresh = pushes().getFirst().roleCredentials();
         assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNotNull();
         assertThat(callers.find("AKIASECOND", null)).isNotNull();
-        world.time.advance(Duration.ofSeconds(10));
+        cluster.time.advance(Duration.ofSeconds(10));
         assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNull();
         assertThat(callers.find("AKIASECOND", null)).isNull();
         assertThat(callers.find(fresh.accessKeyId(), fresh.sessionToken()).secret())
@@ -197,17 +197,17 @@ class SessionCredentialsTest extends SessionFixture {
 
     @Test
     void aSessionOfTheOldRootKeyEndsBeforeItGetsNewCredentials() {
-        world.log.apply(new Command.RaiseLevel(2));
-        InstallationIdentity identity = world.log.state().realm();
+        cluster.log.apply(new Command.RaiseLevel(2));
+        InstallationIdentity identity = cluster.log.state().realm();
         String rootId = identity.rootKey().id();
-        sessions.open(identity.home(), worker, world.connect(worker), rootId, agent);
-        world.run(worker, withRoles(), null);
-        world.time.settle();
+        sessions.open(identity.home(), worker, cluster.connect(worker), rootId, agent);
+        cluster.run(worker, withRoles(), null);
+        cluster.time.settle();
         assertThat(agent.closed).isFalse();
 
         var key = new InstallationIdentity.AccessKey("AKIASECOND", "second secret");
-        world.log.apply(new RootKeys.Rotate(rootId, key, 0));
-        world.time.settle();
+        cluster.log.apply(new RootKeys.Rotate(rootId, key, 0));
+        cluster.time.settle();
 
         assertThat(agent.closed).isTrue();
         assertThat(pushes()).isEmpty();
@@ -215,9 +215,9 @@ class SessionCredentialsTest extends SessionFixture {
 
     @Test
     void credentialsWaitForRoomInTheSocket() {
-        world.connect(worker);
-        TaskId task = world.run(worker, withRoles(), null);
-        world.observe(task, Status.RUNNING);
+        cluster.connect(worker);
+        TaskId task = cluster.run(worker, withRoles(), null);
+        cluster.observe(task, Status.RUNNING);
         agent.writable = false;
         WorkerSession session = open();
         assertThat(pushes()).isEmpty();
@@ -230,7 +230,7 @@ class SessionCredentialsTest extends SessionFixture {
     private void live(WorkerSession session, Duration duration) {
         long steps = duration.dividedBy(WorkerSession.HEARTBEAT);
         for (long i = 0; i < steps; i++) {
-            world.time.advance(WorkerSession.HEARTBEAT);
+            cluster.time.advance(WorkerSession.HEARTBEAT);
             session.received(new IAMRoleCredentialsAckRequest("x", null, "y"));
         }
         assertThat(agent.closed).isFalse();

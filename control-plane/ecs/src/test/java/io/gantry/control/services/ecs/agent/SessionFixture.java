@@ -4,15 +4,15 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.PayloadMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import java.util.ArrayList;
 import java.util.List;
 
 /** One registered worker, and an agent that records what its session sends. */
 abstract class SessionFixture {
-    final World world = new World();
-    final Sessions sessions = new Sessions(world.log, world.log, world.live, world.time, world.time, "n1");
-    final WorkerId worker = world.worker();
+    final ClusterFixture cluster = new ClusterFixture();
+    final Sessions sessions = new Sessions(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time, "n1");
+    final WorkerId worker = cluster.worker();
     final Agent agent = new Agent();
 
     SessionFixture() {
@@ -56,8 +56,8 @@ abstract class SessionFixture {
     }
 
     WorkerSession open() {
-        WorkerSession session = sessions.open(worker, world.connect(worker), agent);
-        world.time.settle();
+        WorkerSession session = sessions.open(worker, cluster.connect(worker), agent);
+        cluster.time.settle();
         return session;
     }
 }

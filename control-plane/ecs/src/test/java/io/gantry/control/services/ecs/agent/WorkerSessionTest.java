@@ -16,7 +16,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 class WorkerSessionTest extends SessionFixture {
     @Test
     void aConnectIsFollowedByTheTasksToRunAndTheManifest() {
-        world.connect(worker);
-        TaskId task = world.run(worker);
+        cluster.connect(worker);
+        TaskId task = cluster.run(worker);
         open();
         assertThat(agent.orders()).containsExactly("RUNNING " + task);
         assertThat(agent.all(TaskManifestMessage.class).getFirst().tasks())
@@ -48,20 +48,20 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void eachTaskIsOrderedOnceAndStoppedOnce() {
         open();
-        TaskId task = world.run(worker);
-        world.time.advance(Duration.ofSeconds(30));
-        world.observe(task, Status.RUNNING);
-        world.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
-        world.time.advance(Duration.ofSeconds(15));
+        TaskId task = cluster.run(worker);
+        cluster.time.advance(Duration.ofSeconds(30));
+        cluster.observe(task, Status.RUNNING);
+        cluster.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        cluster.time.advance(Duration.ofSeconds(15));
         assertThat(agent.orders()).containsExactly("RUNNING " + task, "STOPPED " + task);
     }
 
     @Test
     void aTaskSeenStoppedIsNeverOrderedAgain() {
         open();
-        TaskId task = world.run(worker);
-        world.time.settle();
-        world.observe(task, Status.STOPPED);
+        TaskId task = cluster.run(worker);
+        cluster.time.settle();
+        cluster.observe(task, Status.STOPPED);
         agent.received.clear();
         open();
         assertThat(agent.orders()).isEmpty();
@@ -71,20 +71,22 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void laterTasksOfAServiceAreToldTheContentThatTheFirstHasFound() {
         open();
-        world.service(2);
-        Service service = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        CommitPlan plan = Check.present(Reconciler.next(world.log.ecs(), service, world.ids, world.random), "plan");
-        world.log.apply(startingOnly(plan, plan.starts().getFirst()));
-        world.time.settle();
+        cluster.service(2);
+        Service service = Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), "service");
+        CommitPlan plan =
+                Check.present(Reconciler.next(cluster.log.ecs(), service, cluster.ids, cluster.random), "plan");
+        cluster.log.apply(startingOnly(plan, plan.starts().getFirst()));
+        cluster.time.settle();
         String digest = "sha256:" + "d".repeat(64);
         TaskId first = plan.starts().getFirst().task();
         var seen = new ContainerSeen("main", null, null, null, null, digest, null, null);
         var observation = new Observation(first, Status.PENDING, null, List.of(seen), 0, 0, 0);
-        world.log.apply(new TaskCommand.ObserveTasks(List.of(observation)));
+        cluster.log.apply(new TaskCommand.ObserveTasks(List.of(observation)));
 
-        Service later = Check.present(world.log.ecs().services().get(World.WEB), "service");
-        world.log.apply(Check.present(Reconciler.next(world.log.ecs(), later, world.ids, world.random), "plan"));
-        world.time.settle();
+        Service later = Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), "service");
+        cluster.log.apply(
+                Check.present(Reconciler.next(cluster.log.ecs(), later, cluster.ids, cluster.random), "plan"));
+        cluster.time.settle();
         assertThat(agent.all(PayloadMessage.class))
                 .flatExtracting(PayloadMessage::tasks)
                 .flatExtracting(AcsTask::containers)
@@ -100,11 +102,11 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void sequenceNumbersGrowOverSessions() {
         open();
-        world.run(worker);
-        world.time.settle();
+        cluster.run(worker);
+        cluster.time.settle();
         open();
-        world.run(worker);
-        world.time.settle();
+        cluster.run(worker);
+        cluster.time.settle();
         List<Long> numbers = agent.received.stream()
                 .flatMap(message -> switch (message) {
                     case PayloadMessage payload -> Stream.of(payload.seqNum());
@@ -119,8 +121,8 @@ class WorkerSessionTest extends SessionFixture {
     void nothingIsSentWhileTheSocketIsFullAndItIsMadeUpForLater() {
         WorkerSession session = open();
         agent.writable = false;
-        TaskId task = world.run(worker);
-        world.time.advance(Duration.ofSeconds(1));
+        TaskId task = cluster.run(worker);
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(agent.orders()).isEmpty();
         agent.writable = true;
         session.reconcile();
@@ -130,13 +132,13 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void onlyWhatShouldNotRunIsConfirmedForStopping() {
         WorkerSession session = open();
-        TaskId wanted = world.run(worker);
+        TaskId wanted = cluster.run(worker);
         String arn = "arn:aws:ecs:us-east-1:123456789012:task/demo/";
         session.received(new TaskStopVerificationMessage(
                 "m",
                 List.of(
                         new TaskIdentifier(arn + wanted, null, "STOPPED"),
-                        new TaskIdentifier(arn + world.ids.task(), null, "STOPPED"))));
+                        new TaskIdentifier(arn + cluster.ids.task(), null, "STOPPED"))));
         assertThat(agent.all(TaskStopVerificationAck.class).getFirst().stopTasks())
                 .hasSize(1);
     }
@@ -146,7 +148,7 @@ class WorkerSessionTest extends SessionFixture {
         TaskId task = runs();
         WorkerSession session = open();
         session.received(new GantryInventoryMessage(List.of()));
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(status(task)).isEqualTo(Status.STOPPED);
     }
 
@@ -155,20 +157,20 @@ class WorkerSessionTest extends SessionFixture {
         WorkerSession session = open();
         TaskId task = runs();
         session.received(new GantryInventoryMessage(List.of()));
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(status(task)).isEqualTo(Status.RUNNING);
     }
 
     private TaskId runs() {
-        world.connect(worker);
-        TaskId task = world.run(worker);
-        world.time.settle();
-        world.observe(task, Status.RUNNING);
+        cluster.connect(worker);
+        TaskId task = cluster.run(worker);
+        cluster.time.settle();
+        cluster.observe(task, Status.RUNNING);
         return task;
     }
 
     private Status status(TaskId task) {
-        return Check.present(world.log.ecs().tasks().get(task), task).last();
+        return Check.present(cluster.log.ecs().tasks().get(task), task).last();
     }
 
     /** Agents drop a connection on which they hear nothing for a minute. */
@@ -177,7 +179,7 @@ class WorkerSessionTest extends SessionFixture {
         WorkerSession session = open();
         for (int half = 1; half <= 6; half++) {
             int before = agent.all(HeartbeatMessage.class).size();
-            world.time.advance(Duration.ofSeconds(30));
+            cluster.time.advance(Duration.ofSeconds(30));
             assertThat(agent.all(HeartbeatMessage.class).size()).isGreaterThan(before);
             session.received(new HeartbeatAckRequest("x"));
         }
@@ -187,27 +189,27 @@ class WorkerSessionTest extends SessionFixture {
     void aSilentAgentIsDisconnectedAndOneThatAnswersIsNot() {
         WorkerSession session = open();
         for (int i = 0; i < 10; i++) {
-            world.time.advance(WorkerSession.HEARTBEAT);
+            cluster.time.advance(WorkerSession.HEARTBEAT);
             session.received(new HeartbeatAckRequest("x"));
         }
         assertThat(agent.closed).isFalse();
-        world.time.advance(WorkerSession.SILENCE.plus(WorkerSession.HEARTBEAT.multipliedBy(2)));
+        cluster.time.advance(WorkerSession.SILENCE.plus(WorkerSession.HEARTBEAT.multipliedBy(2)));
         assertThat(agent.closed).isTrue();
-        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected()))
+        assertThat(cluster.log.ecs().workers().values().noneMatch(row -> row.connected()))
                 .isTrue();
-        assertThat(world.live.heartbeats(Set.of(worker))).isEmpty();
+        assertThat(cluster.live.heartbeats(Set.of(worker))).isEmpty();
     }
 
     @Test
     void aSecondConnectEndsTheFirstWithoutDisconnectingTheWorker() {
         var first = new Agent();
-        sessions.open(worker, world.connect(worker), first);
-        world.time.settle();
+        sessions.open(worker, cluster.connect(worker), first);
+        cluster.time.settle();
         open();
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(first.closed).isTrue();
         assertThat(agent.closed).isFalse();
-        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected()))
+        assertThat(cluster.log.ecs().workers().values().allMatch(row -> row.connected()))
                 .isTrue();
         assertThat(sessions.connections()).isEqualTo(1);
     }
@@ -215,16 +217,16 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void aSessionThatAnotherNodeHasTakenOverEnds() {
         open();
-        world.connect(worker);
-        world.time.settle();
+        cluster.connect(worker);
+        cluster.time.settle();
         assertThat(agent.closed).isTrue();
     }
 
     @Test
     void whatWasNotReportedIsToldAgainInTheNextSession() {
         open();
-        TaskId task = world.run(worker);
-        world.time.advance(Duration.ofSeconds(30));
+        TaskId task = cluster.run(worker);
+        cluster.time.advance(Duration.ofSeconds(30));
         assertThat(agent.orders()).containsExactly("RUNNING " + task);
         open();
         assertThat(agent.orders()).containsExactly("RUNNING " + task, "RUNNING " + task);
@@ -233,21 +235,21 @@ class WorkerSessionTest extends SessionFixture {
     @Test
     void aSessionThatTheClusterHasEndedIsClosed() {
         WorkerSession session = open();
-        world.log.apply(new InstanceCommand.DisconnectWorker(worker, session.number()));
-        world.time.settle();
+        cluster.log.apply(new InstanceCommand.DisconnectWorker(worker, session.number()));
+        cluster.time.settle();
         assertThat(agent.closed).isTrue();
     }
 
     @Test
     void ofTwoSessionsTheLaterOneStaysInWhateverOrderTheyOpen() {
         var slow = new Agent();
-        long first = world.connect(worker);
+        long first = cluster.connect(worker);
         open();
         sessions.open(worker, first, slow);
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(slow.closed).isTrue();
         assertThat(agent.closed).isFalse();
-        assertThat(world.log.ecs().workers().values().allMatch(row -> row.connected()))
+        assertThat(cluster.log.ecs().workers().values().allMatch(row -> row.connected()))
                 .isTrue();
         assertThat(sessions.connections()).isEqualTo(1);
     }
@@ -256,17 +258,17 @@ class WorkerSessionTest extends SessionFixture {
     void anInventoryThatTheLogDoesNotTakeIsAskedForByANewSession() {
         runs();
         WorkerSession session = open();
-        world.log.fail(true);
+        cluster.log.fail(true);
         session.received(new GantryInventoryMessage(List.of()));
-        world.time.advance(Duration.ofSeconds(1));
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(agent.closed).isTrue();
     }
 
     @Test
     void anAgentThatLeavesDuringItsUpgradeIsNotTakenForConnected() {
-        sessions.abandoned(new AccountRegion("us-east-1", "123456789012"), worker, world.connect(worker));
-        world.time.advance(Duration.ofSeconds(1));
-        assertThat(world.log.ecs().workers().values().noneMatch(row -> row.connected()))
+        sessions.abandoned(new AccountRegion("us-east-1", "123456789012"), worker, cluster.connect(worker));
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(cluster.log.ecs().workers().values().noneMatch(row -> row.connected()))
                 .isTrue();
     }
 
@@ -275,17 +277,17 @@ class WorkerSessionTest extends SessionFixture {
         var agents = new ArrayList<Agent>();
         var workers = new ArrayList<WorkerId>();
         for (int i = 0; i < 3 * Sessions.MAX_SESSIONS_PER_STEP; i++) {
-            WorkerId each = world.worker();
+            WorkerId each = cluster.worker();
             workers.add(each);
             agents.add(new Agent());
-            sessions.open(each, world.connect(each), agents.getLast());
+            sessions.open(each, cluster.connect(each), agents.getLast());
         }
-        world.time.settle();
-        workers.forEach(world::run);
+        cluster.time.settle();
+        workers.forEach(cluster::run);
         var servedBefore = new ArrayList<Long>();
-        world.time.run(() -> servedBefore.add(
+        cluster.time.run(() -> servedBefore.add(
                 agents.stream().filter(each -> !each.orders().isEmpty()).count()));
-        world.time.settle();
+        cluster.time.settle();
         assertThat(servedBefore).containsExactly((long) Sessions.MAX_SESSIONS_PER_STEP);
         assertThat(agents).allMatch(each -> each.orders().size() == 1);
     }

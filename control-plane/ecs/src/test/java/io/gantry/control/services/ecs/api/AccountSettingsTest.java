@@ -20,14 +20,14 @@ import software.amazon.awssdk.services.ecs.model.SettingType;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class AccountSettingsTest {
-    private static final String ROOT = "arn:aws:iam::" + Office.ACCOUNT + ":root";
-    private static final String ANN = "arn:aws:iam::" + Office.ACCOUNT + ":user/ann";
-    private static final String JOB = "arn:aws:iam::" + Office.ACCOUNT + ":role/jobs/nightly";
+    private static final String ROOT = "arn:aws:iam::" + ApiFixture.ACCOUNT + ":root";
+    private static final String ANN = "arn:aws:iam::" + ApiFixture.ACCOUNT + ":user/ann";
+    private static final String JOB = "arn:aws:iam::" + ApiFixture.ACCOUNT + ":role/jobs/nightly";
 
-    private static final String CLUSTER = Office.ARN + "cluster/demo";
+    private static final String CLUSTER = ApiFixture.ARN + "cluster/demo";
 
-    private final Office office = new Office();
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture();
+    private final EcsClient ecs = fixture.ecs;
 
     private List<Setting> settings(String principal) {
         return ecs.listAccountSettings(r -> r.principalArn(principal)).settings();

@@ -13,8 +13,8 @@ import software.amazon.awssdk.services.ecs.model.NoUpdateAvailableException;
 
 /** Tests operations that have nothing to do in Gantry, and respond as ECS does in that case. */
 class AgentUpdatesTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private void update(String cluster, String instance) {
         ecs.updateContainerAgent(r -> r.cluster(cluster).containerInstance(instance));
@@ -22,18 +22,18 @@ class AgentUpdatesTest {
 
     @Test
     void thereIsNoNewerAgent() {
-        String worker = office.worker("demo");
+        String worker = fixture.worker("demo");
         assertThatThrownBy(() -> update("demo", worker))
                 .isInstanceOf(NoUpdateAvailableException.class)
                 .hasMessageContaining("There is no update available for your container agent.");
-        office.disconnect(worker);
+        fixture.disconnect(worker);
         assertThatThrownBy(() -> update("demo", worker.substring(worker.lastIndexOf('/') + 1)))
                 .isInstanceOf(NoUpdateAvailableException.class);
     }
 
     @Test
     void anAgentThatHasNeverConnectedHasNoVersion() {
-        String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources()))
+        String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(ApiFixture.resources()))
                 .containerInstance()
                 .containerInstanceArn();
         assertThatThrownBy(() -> update("demo", worker)).isInstanceOf(MissingVersionException.class);
@@ -41,7 +41,7 @@ class AgentUpdatesTest {
 
     @Test
     void theInstanceIsAnActiveOneOfTheCluster() {
-        String worker = office.worker("demo");
+        String worker = fixture.worker("demo");
         assertThatThrownBy(() -> update("ghost", "0123456789abcdef0123456789abcdef"))
                 .isInstanceOf(ClusterNotFoundException.class);
         assertThatThrownBy(() -> update("demo", "0123456789abcdef0123456789abcdef"))
@@ -58,13 +58,13 @@ class AgentUpdatesTest {
 
     @Test
     void thereAreNoNamespacesAsLongAsNoServiceHasOne() {
-        for (String namespace :
-                new String[] {"internal", "arn:aws:servicediscovery:us-east-1:" + Office.ACCOUNT + ":namespace/ns-abc"
-                }) {
+        for (String namespace : new String[] {
+            "internal", "arn:aws:servicediscovery:us-east-1:" + ApiFixture.ACCOUNT + ":namespace/ns-abc"
+        }) {
             assertThatThrownBy(() -> ecs.listServicesByNamespace(r -> r.namespace(namespace)))
                     .isInstanceOf(NamespaceNotFoundException.class);
         }
-        for (String namespace : new String[] {"a/b", "<x>", "", Office.ARN + "cluster/demo"}) {
+        for (String namespace : new String[] {"a/b", "<x>", "", ApiFixture.ARN + "cluster/demo"}) {
             assertThatThrownBy(() -> ecs.listServicesByNamespace(r -> r.namespace(namespace)))
                     .isInstanceOf(InvalidParameterException.class)
                     .hasMessageContaining("namespace");

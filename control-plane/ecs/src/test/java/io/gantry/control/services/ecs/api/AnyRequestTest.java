@@ -6,9 +6,9 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.Samples;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
-import io.gantry.control.services.ecs.core.Audit;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,7 +28,7 @@ class AnyRequestTest {
     private static final int REQUESTS = Integer.getInteger("gantry.requests", 6_000) / 6;
     private static final Duration SOON = Duration.ofSeconds(5);
 
-    private Office office = new Office();
+    private ApiFixture fixture = new ApiFixture();
 
     /** Names of things that are there, values that mean something somewhere, and nonsense. */
     private static List<String> words(ClusterState state) {
@@ -75,7 +75,7 @@ class AnyRequestTest {
                 "/etc/a.env",
                 "file:///etc/a.env",
                 "arn:aws:s3:::bucket/a.env",
-                "arn:aws:iam::" + Office.ACCOUNT + ":role/r",
+                "arn:aws:iam::" + ApiFixture.ACCOUNT + ":role/r",
                 "disabled",
                 "http",
                 "syslog",
@@ -92,10 +92,10 @@ class AnyRequestTest {
                 "x".repeat(70_000),
                 "ü/:\n",
                 "arn:",
-                Office.ARN + "cluster/demo",
-                Office.ARN + "service/demo/web",
-                Office.ARN + "task-definition/full:1",
-                Office.ARN + "task/demo/"));
+                ApiFixture.ARN + "cluster/demo",
+                ApiFixture.ARN + "service/demo/web",
+                ApiFixture.ARN + "task-definition/full:1",
+                ApiFixture.ARN + "task/demo/"));
         state.workers().values().limit(2).forEach(w -> words.add(w.id().toString()));
         state.tasks().values().limit(2).forEach(t -> words.add(t.id().toString()));
         return words;
@@ -105,16 +105,16 @@ class AnyRequestTest {
     @ValueSource(longs = {1, 2, 3})
     void nearlyValidRequestsAreNeverAnInternalError(long seed) {
         var random = new Random(seed);
-        List<Chapter> chapters = Story.chapters();
+        List<RecordedCall> recordings = RequestCorpus.recordings();
         int served = 0;
         for (int i = 0; i < REQUESTS; i++) {
             if (i % 500 == 0) {
                 // Mutated requests delete many resources, and each recorded state has different ones.
-                Audit.check(office.log.ecs());
-                office = chapters.get(random.nextInt(chapters.size())).office();
+                StateInvariants.check(fixture.log.ecs());
+                fixture = recordings.get(random.nextInt(recordings.size())).fixture();
             }
-            Call call = chapters.get(random.nextInt(chapters.size())).call();
-            var mutations = new Mutations(random, words(office.log.ecs()));
+            Call call = recordings.get(random.nextInt(recordings.size())).call();
+            var mutations = new Mutations(random, words(fixture.log.ecs()));
             ObjectNode request = call.request().deepCopy();
             for (int changes = random.nextInt(4); changes > 0; changes--) {
                 mutations.change(request);
@@ -125,54 +125,57 @@ class AnyRequestTest {
             }
         }
         assertThat(served).isGreaterThan(REQUESTS / 10);
-        Audit.check(office.log.ecs());
+        StateInvariants.check(fixture.log.ecs());
     }
 
     /** Lets the installation do what it does between requests. */
     private void live(Random random) {
-        Life.of(office, 1);
-        for (var task : office.log.ecs().tasks().values().toList()) {
+        ClusterDriver.runRounds(fixture, 1);
+        for (var task : fixture.log.ecs().tasks().values().toList()) {
             if (random.nextInt(10) == 0) {
-                office.report(Office.ARN + "task/demo/" + task.id(), "STOPPED");
+                fixture.report(ApiFixture.ARN + "task/demo/" + task.id(), "STOPPED");
             }
         }
-        office.time.advance(Duration.ofMinutes(random.nextInt(10)));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofMinutes(random.nextInt(10)));
+        fixture.submit(new Command.Tick());
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void arbitraryRequestsAreNeverAnInternalError(long seed) {
         var random = new Random(seed);
-        office = Story.mistakes().getLast().office();
+        fixture = RequestCorpus.invalidRequests().getLast().fixture();
         List<String> operations =
-                office.api.api().operations().stream().sorted().toList();
-        var mutations = new Mutations(random, words(office.log.ecs()));
+                fixture.api.api().operations().stream().sorted().toList();
+        var mutations = new Mutations(random, words(fixture.log.ecs()));
         for (int i = 0; i < REQUESTS; i++) {
             String operation = operations.get(random.nextInt(operations.size()));
             var samples = new Samples(random.nextLong(), false, random.nextDouble());
             var sample = (SdkPojo) samples.of(MemberPath.request(operation).type());
-            var request = (ObjectNode) Story.JSON.readTree(new String(JsonForm.of(sample), StandardCharsets.UTF_8));
+            var request =
+                    (ObjectNode) RequestCorpus.JSON.readTree(new String(JsonForm.of(sample), StandardCharsets.UTF_8));
             for (int changes = random.nextInt(6); changes > 0; changes--) {
                 mutations.change(request);
             }
             send(operation, request.toString());
         }
-        Audit.check(office.log.ecs());
+        StateInvariants.check(fixture.log.ecs());
     }
 
     /** Whether the request was served. */
     private boolean send(String operation, String request) {
-        office.submit(new Command.Tick()); // so that nothing else is due
-        ClusterState before = office.log.ecs();
+        fixture.submit(new Command.Tick()); // so that nothing else is due
+        ClusterState before = fixture.log.ecs();
         long start = System.nanoTime();
-        HttpReply reply = office.send(operation, request.getBytes(StandardCharsets.UTF_8));
+        HttpReply reply = fixture.send(operation, request.getBytes(StandardCharsets.UTF_8));
         var took = Duration.ofNanos(System.nanoTime() - start);
-        String what = operation + ' ' + request + ": " + Story.text(reply);
+        String what = operation + ' ' + request + ": " + RequestCorpus.text(reply);
         assertThat(reply.status()).as(what).isLessThan(500);
         assertThat(took).as(what).isLessThan(SOON);
         if (reply.status() != 200) {
-            assertThat(Rows.changed(before, office.log.ecs())).as(what).isEmpty();
+            assertThat(ChangedTables.changed(before, fixture.log.ecs()))
+                    .as(what)
+                    .isEmpty();
         }
         return reply.status() == 200;
     }

@@ -18,8 +18,8 @@ import software.amazon.awssdk.services.ecs.model.TargetType;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class AttributesTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private static Attribute attribute(String target, String name, String value) {
         return Attribute.builder().name(name).value(value).targetId(target).build();
@@ -45,14 +45,14 @@ class AttributesTest {
 
     @Test
     void whatIsPutIsListedAndPlacesTasks() {
-        String blue = office.worker("demo");
-        office.worker("demo");
+        String blue = fixture.worker("demo");
+        fixture.worker("demo");
         Attribute stack = attribute(blue, "stack", "blue one");
         assertThat(put(stack, attribute(blue, "stack.2", "a@b:c"))).first().isEqualTo(stack);
         assertThat(list("stack", null)).containsExactly(stack);
         assertThat(list("stack", "blue one")).containsExactly(stack);
         assertThat(list("stack", "green")).isEmpty();
-        office.definition("web");
+        fixture.definition("web");
         var tasks = ecs.runTask(r -> r.cluster("demo")
                         .taskDefinition("web")
                         .count(2)
@@ -66,7 +66,7 @@ class AttributesTest {
 
     @Test
     void puttingAgainReplacesAndDeletingRemoves() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         String id = arn.substring(arn.lastIndexOf('/') + 1);
         put(attribute(arn, "stack", "blue"));
         ecs.putAttributes(r -> r.cluster("demo")
@@ -85,17 +85,17 @@ class AttributesTest {
 
     @Test
     void theyOutliveAnotherRegistration() {
-        String arn = office.worker("demo", "ecs.os-type=linux");
+        String arn = fixture.worker("demo", "ecs.os-type=linux");
         put(attribute(arn, "stack", "blue"));
         ecs.registerContainerInstance(
-                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources()));
+                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(ApiFixture.resources()));
         assertThat(list("stack", "blue")).hasSize(1);
         assertThat(list("ecs.os-type", null)).isEmpty();
     }
 
     @Test
     void moreThanTenOfAMachineAreTooMany() {
-        String arn = office.worker("demo", "ecs.os-type=linux", "own=1");
+        String arn = fixture.worker("demo", "ecs.os-type=linux", "own=1");
         Attribute[] nine = IntStream.range(0, 9)
                 .mapToObj(i -> attribute(arn, "a" + i, "v"))
                 .toArray(Attribute[]::new);
@@ -108,7 +108,7 @@ class AttributesTest {
 
     @Test
     void mistakesAreRefused() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         String id = arn.substring(arn.lastIndexOf('/') + 1);
         refused("attributes can not be empty");
         refused("targetType must be container-instance", attribute(id, "a", "b"));
@@ -136,8 +136,8 @@ class AttributesTest {
 
     @Test
     void listsComeInPages() {
-        String one = office.worker("demo", "a=1", "b=2", "ecs.os-type=linux");
-        String two = office.worker("demo", "a=1");
+        String one = fixture.worker("demo", "a=1", "b=2", "ecs.os-type=linux");
+        String two = fixture.worker("demo", "a=1");
         var found = new ArrayList<String>();
         @Nullable String token = null;
         do {

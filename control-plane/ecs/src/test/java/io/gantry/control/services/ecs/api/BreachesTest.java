@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.wire.Breaches;
 import io.gantry.common.wire.Breaches.Breach;
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,27 +18,27 @@ import tools.jackson.databind.node.ObjectNode;
 class BreachesTest {
 
     /** Agents try again for ever what is refused, and hold back everything that happened later. */
-    private static boolean isReport(Chapter chapter) {
-        return chapter.operation().startsWith("Submit");
+    private static boolean isReport(RecordedCall recording) {
+        return recording.operation().startsWith("Submit");
     }
 
     @Test
     void theyAreRefusedAndChangeNothing() {
         var wrong = new ArrayList<String>();
         int sent = 0;
-        for (Chapter chapter : Story.chapters()) {
-            Office office = chapter.office();
-            for (MemberPath path : MemberPath.of(chapter.operation())) {
-                int places = path.owners(chapter.call().request()).size();
+        for (RecordedCall recording : RequestCorpus.recordings()) {
+            ApiFixture fixture = recording.fixture();
+            for (MemberPath path : MemberPath.of(recording.operation())) {
+                int places = path.owners(recording.call().request()).size();
                 for (int place = 0; place < places; place++) {
                     JsonNode value =
-                            path.owners(chapter.call().request()).get(place).path(path.name());
+                            path.owners(recording.call().request()).get(place).path(path.name());
                     for (Breach breach : Breaches.of(path.member(), value)) {
                         sent++;
-                        String problem = complaint(office, chapter, path, place, breach);
+                        String problem = problem(fixture, recording, path, place, breach);
                         if (!problem.isEmpty()) {
-                            wrong.add(
-                                    chapter.operation() + ": " + path + " = " + brief(breach.value()) + ": " + problem);
+                            wrong.add(recording.operation() + ": " + path + " = " + brief(breach.value()) + ": "
+                                    + problem);
                         }
                     }
                 }
@@ -54,18 +54,19 @@ class BreachesTest {
     }
 
     /** What is wrong with the answer; empty for nothing. */
-    private static String complaint(Office office, Chapter chapter, MemberPath path, int place, Breach breach) {
-        ObjectNode request = chapter.call().request().deepCopy();
+    private static String problem(
+            ApiFixture fixture, RecordedCall recording, MemberPath path, int place, Breach breach) {
+        ObjectNode request = recording.call().request().deepCopy();
         ObjectNode owner = path.owners(request).get(place);
         if (breach.value().isNull()) {
             owner.remove(path.name());
         } else {
             owner.set(path.name(), breach.value());
         }
-        ClusterState before = office.log.ecs();
-        HttpReply reply = Story.send(office, new Call(chapter.operation(), request));
-        String text = Story.text(reply);
-        if (isReport(chapter) && breach.readable()) {
+        ClusterState before = fixture.log.ecs();
+        HttpReply reply = RequestCorpus.send(fixture, new Call(recording.operation(), request));
+        String text = RequestCorpus.text(reply);
+        if (isReport(recording) && breach.readable()) {
             return reply.status() < 500 ? "" : text;
         }
         List<String> errors = breach.readable()
@@ -74,7 +75,7 @@ class BreachesTest {
         if (reply.status() != 400 || errors.stream().noneMatch(text::contains)) {
             return text;
         }
-        List<String> changed = Rows.changed(before, office.log.ecs());
+        List<String> changed = ChangedTables.changed(before, fixture.log.ecs());
         return changed.isEmpty() ? "" : "changed " + changed;
     }
 }

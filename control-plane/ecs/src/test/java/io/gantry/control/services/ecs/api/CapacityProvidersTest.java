@@ -32,8 +32,8 @@ class CapacityProvidersTest {
     private static final String GROUP =
             "arn:aws:autoscaling:us-east-1:123456789012:autoScalingGroup:x:autoScalingGroupName/g";
 
-    private final Office office = new Office();
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture();
+    private final EcsClient ecs = fixture.ecs;
 
     private static CapacityProviderStrategyItem item(String provider, int base, int weight) {
         return CapacityProviderStrategyItem.builder()
@@ -62,7 +62,7 @@ class CapacityProvidersTest {
                                 g -> g.autoScalingGroupArn(GROUP).managedScaling(s -> s.targetCapacity(80)))
                         .tags(TAG))
                 .capacityProvider();
-        assertThat(made.capacityProviderArn()).isEqualTo(Office.ARN + "capacity-provider/pool");
+        assertThat(made.capacityProviderArn()).isEqualTo(ApiFixture.ARN + "capacity-provider/pool");
         assertThat(made.statusAsString()).isEqualTo("ACTIVE");
         assertThat(made.typeAsString()).isEqualTo("EC2_AUTOSCALING");
         assertThat(made.tags()).containsExactly(TAG);
@@ -129,18 +129,18 @@ class CapacityProvidersTest {
         assertThatThrownBy(() -> ecs.describeCapacityProviders(r -> r.maxResults(11)))
                 .isInstanceOf(InvalidParameterException.class);
         var some = ecs.describeCapacityProviders(
-                r -> r.capacityProviders("FARGATE_SPOT", Office.ARN + "capacity-provider/pool-10", "ghost")
+                r -> r.capacityProviders("FARGATE_SPOT", ApiFixture.ARN + "capacity-provider/pool-10", "ghost")
                         .include(CapacityProviderField.TAGS));
         assertThat(some.capacityProviders())
                 .extracting(CapacityProvider::name)
                 .containsExactly("FARGATE_SPOT", "pool-10");
         assertThat(some.failures().getFirst().reason()).isEqualTo("MISSING");
-        assertThat(some.failures().getFirst().arn()).isEqualTo(Office.ARN + "capacity-provider/ghost");
+        assertThat(some.failures().getFirst().arn()).isEqualTo(ApiFixture.ARN + "capacity-provider/ghost");
     }
 
     @Test
     void aProviderIsDeletedOnceNoClusterHasIt() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool");
         put(List.of("pool"));
         assertThat(ecs.describeCapacityProviders(r -> r.cluster("demo")).capacityProviders())
@@ -151,7 +151,7 @@ class CapacityProvidersTest {
                 .hasMessageContaining("associated with cluster");
         put(List.of());
         CapacityProvider deleted = ecs.deleteCapacityProvider(
-                        r -> r.capacityProvider(Office.ARN + "capacity-provider/pool"))
+                        r -> r.capacityProvider(ApiFixture.ARN + "capacity-provider/pool"))
                 .capacityProvider();
         assertThat(deleted.statusAsString()).isEqualTo("INACTIVE");
         assertThat(deleted.updateStatus()).isEqualTo(CapacityProviderUpdateStatus.DELETE_COMPLETE);
@@ -159,8 +159,8 @@ class CapacityProvidersTest {
         assertThat(ecs.describeCapacityProviders(r -> r.capacityProviders("pool"))
                         .capacityProviders())
                 .hasSize(1);
-        office.time.advance(Duration.ofHours(2));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofHours(2));
+        fixture.submit(new Command.Tick());
         assertThat(ecs.describeCapacityProviders(r -> r.capacityProviders("pool"))
                         .failures())
                 .hasSize(1);
@@ -193,7 +193,7 @@ class CapacityProvidersTest {
 
     @Test
     void strategiesThatCannotWorkAreRefused() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool", "other");
         refused("only one capacity provider with a base", item("pool", 1, 1), item("FARGATE", 1, 1));
         refused("cannot contain a mix", item("pool", 0, 1), item("FARGATE", 0, 1));
@@ -205,9 +205,9 @@ class CapacityProvidersTest {
 
     @Test
     void aDefaultStrategyWithoutWeightsIsKeptButCannotPlaceTasks() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool");
-        office.definition("web");
+        fixture.definition("web");
         var weightless =
                 CapacityProviderStrategyItem.builder().capacityProvider("pool").build();
         assertThat(put(List.of("pool"), weightless).defaultCapacityProviderStrategy())
@@ -227,12 +227,12 @@ class CapacityProvidersTest {
 
     @Test
     void tasksOfOneRequestAreSharedByWeight() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("one", "four");
         put(List.of("one", "four"));
-        office.worker("demo", "gantry.capacity-provider=one");
-        String worker = office.worker("demo", "gantry.capacity-provider=four");
-        office.definition("web");
+        fixture.worker("demo", "gantry.capacity-provider=one");
+        String worker = fixture.worker("demo", "gantry.capacity-provider=four");
+        fixture.definition("web");
         var answer = ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("web")
                 .count(5)
@@ -250,11 +250,11 @@ class CapacityProvidersTest {
 
     @Test
     void theClustersStrategyCountsForWhatNamesNone() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool");
         put(List.of("pool"), item("pool", 0, 1));
-        office.worker("demo", "gantry.capacity-provider=pool");
-        office.definition("web");
+        fixture.worker("demo", "gantry.capacity-provider=pool");
+        fixture.definition("web");
         Task task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
                 .tasks()
                 .getFirst();
@@ -270,7 +270,7 @@ class CapacityProvidersTest {
         assertThat(service.capacityProviderStrategy()).containsExactly(item("pool", 0, 1));
         assertThat(service.deployments().getFirst().capacityProviderStrategy()).hasSize(1);
         assertThat(service.deployments().getFirst().launchType()).isNull();
-        office.reconcile(new ServiceKey("demo", "s"));
+        fixture.reconcile(new ServiceKey("demo", "s"));
         assertThat(ecs.describeTasks(r -> r.cluster("demo")
                                 .tasks(ecs.listTasks(l -> l.cluster("demo").serviceName("s"))
                                         .taskArns()))
@@ -281,10 +281,10 @@ class CapacityProvidersTest {
 
     @Test
     void aServiceChangesItsStrategyWithoutDeploymentAndGoesBackToALaunchType() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool", "other");
         put(List.of("pool", "other"));
-        office.definition("web");
+        fixture.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(1));
         Service changed = ecs.updateService(
@@ -305,15 +305,15 @@ class CapacityProvidersTest {
 
     @Test
     void aProviderWithoutMachinesIsTold() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         pool("pool", "empty");
         put(List.of("pool", "empty"));
-        office.definition("web");
+        fixture.definition("web");
         assertThatThrownBy(() -> ecs.runTask(
                         r -> r.cluster("demo").taskDefinition("web").capacityProviderStrategy(item("empty", 0, 1))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("found in your capacity provider");
-        office.worker("demo", "gantry.capacity-provider=pool");
+        fixture.worker("demo", "gantry.capacity-provider=pool");
         var answer = ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("web")
                 .count(2)

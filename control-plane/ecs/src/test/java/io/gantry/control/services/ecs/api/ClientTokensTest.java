@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,14 +16,15 @@ import tools.jackson.databind.node.ObjectNode;
 /** A request with a client token acts once, whichever operation it is. */
 class ClientTokensTest {
 
-    static Stream<Chapter> requests() {
-        return Story.chapters().stream().filter(each -> each.call().request().has("clientToken"));
+    static Stream<RecordedCall> requests() {
+        return RequestCorpus.recordings().stream()
+                .filter(each -> each.call().request().has("clientToken"));
     }
 
     @Test
     void thereIsOneForEachOperationWithSuchTokens() {
-        assertThat(requests().map(Chapter::operation).collect(Collectors.toSet()))
-                .containsAll(new Office()
+        assertThat(requests().map(RecordedCall::operation).collect(Collectors.toSet()))
+                .containsAll(new ApiFixture()
                         .api.api().operations().stream()
                                 .filter(each ->
                                         MemberPath.request(each).members().containsKey("clientToken"))
@@ -32,23 +33,23 @@ class ClientTokensTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void theSameRequestIsAnsweredAgain(Chapter chapter) {
-        Office office = chapter.office();
-        String first = Story.text(Story.send(office, chapter.call()));
-        ClusterState before = office.log.ecs();
-        HttpReply again = Story.send(office, chapter.call());
-        assertThat(Story.text(again)).isEqualTo(first);
-        assertThat(Rows.changed(before, office.log.ecs())).isEmpty();
+    void theSameRequestIsAnsweredAgain(RecordedCall recording) {
+        ApiFixture fixture = recording.fixture();
+        String first = RequestCorpus.text(RequestCorpus.send(fixture, recording.call()));
+        ClusterState before = fixture.log.ecs();
+        HttpReply again = RequestCorpus.send(fixture, recording.call());
+        assertThat(RequestCorpus.text(again)).isEqualTo(first);
+        assertThat(ChangedTables.changed(before, fixture.log.ecs())).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void theSameTokenForSomethingElseIsRefused(Chapter chapter) {
-        Office office = chapter.office();
-        Story.send(office, chapter.call());
-        ObjectNode other = chapter.call().request().deepCopy();
+    void theSameTokenForSomethingElseIsRefused(RecordedCall recording) {
+        ApiFixture fixture = recording.fixture();
+        RequestCorpus.send(fixture, recording.call());
+        ObjectNode other = recording.call().request().deepCopy();
         other.remove("tags");
-        HttpReply reply = Story.send(office, new Call(chapter.operation(), other));
-        assertThat(reply.status()).as(Story.text(reply)).isEqualTo(400);
+        HttpReply reply = RequestCorpus.send(fixture, new Call(recording.operation(), other));
+        assertThat(reply.status()).as(RequestCorpus.text(reply)).isEqualTo(400);
     }
 }

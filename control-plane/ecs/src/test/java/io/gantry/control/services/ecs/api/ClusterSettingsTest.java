@@ -20,8 +20,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ClusterSettingsTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private static ClusterSetting insights(String value) {
         return ClusterSetting.builder().name("containerInsights").value(value).build();
@@ -56,11 +56,11 @@ class ClusterSettingsTest {
 
     @Test
     void whatAnUpdateDoesNotNameStaysAsItIs() {
-        ecs.tagResource(r -> r.resourceArn(Office.ARN + "cluster/demo")
+        ecs.tagResource(r -> r.resourceArn(ApiFixture.ARN + "cluster/demo")
                 .tags(Tag.builder().key("k").value("v").build()));
         ecs.updateCluster(r -> r.cluster("demo").settings(insights("enabled")));
         Cluster updated = ecs.updateCluster(
-                        r -> r.cluster(Office.ARN + "cluster/demo").configuration(logging("NONE")))
+                        r -> r.cluster(ApiFixture.ARN + "cluster/demo").configuration(logging("NONE")))
                 .cluster();
         assertThat(updated.settings()).containsExactly(insights("enabled"));
         assertThat(updated.configuration()).isEqualTo(logging("NONE"));
@@ -147,7 +147,7 @@ class ClusterSettingsTest {
         ecs.deleteCluster(r -> r.cluster("demo"));
         pass(Duration.ofMinutes(50));
         assertThat(described().status()).isEqualTo("INACTIVE");
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         assertThat(described(ClusterField.SETTINGS).settings()).containsExactly(insights("disabled"));
         ecs.deleteCluster(r -> r.cluster("demo"));
         pass(Duration.ofMinutes(50));
@@ -159,8 +159,8 @@ class ClusterSettingsTest {
     }
 
     private void pass(Duration duration) {
-        office.time.advance(duration);
-        office.submit(new Command.Tick());
+        fixture.time.advance(duration);
+        fixture.submit(new Command.Tick());
     }
 
     private static void assertInvalid(String part, Runnable call) {

@@ -24,8 +24,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ClustersTest {
-    private final Office office = new Office();
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture();
+    private final EcsClient ecs = fixture.ecs;
 
     private static Tag tag(String key, String value) {
         return Tag.builder().key(key).value(value).build();
@@ -35,7 +35,7 @@ class ClustersTest {
     void aClusterIsCreatedWithItsTags() {
         Cluster created = ecs.createCluster(r -> r.clusterName("demo").tags(tag("team", "a")))
                 .cluster();
-        assertThat(created.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
+        assertThat(created.clusterArn()).isEqualTo(ApiFixture.ARN + "cluster/demo");
         assertThat(created.status()).isEqualTo("ACTIVE");
         assertThat(created.tags()).containsExactly(tag("team", "a"));
         assertThat(created.settings().getFirst().value()).isEqualTo("disabled");
@@ -57,9 +57,9 @@ class ClustersTest {
         var bare = ecs.describeClusters(r -> r.clusters("demo", "ghost"));
         assertThat(bare.clusters()).hasSize(1);
         assertThat(bare.clusters().getFirst().tags()).isEmpty();
-        assertThat(bare.failures().getFirst().arn()).isEqualTo(Office.ARN + "cluster/ghost");
+        assertThat(bare.failures().getFirst().arn()).isEqualTo(ApiFixture.ARN + "cluster/ghost");
         assertThat(bare.failures().getFirst().reason()).isEqualTo("MISSING");
-        var full = ecs.describeClusters(r -> r.clusters(Office.ARN + "cluster/demo")
+        var full = ecs.describeClusters(r -> r.clusters(ApiFixture.ARN + "cluster/demo")
                         .include(ClusterField.TAGS, ClusterField.SETTINGS, ClusterField.STATISTICS))
                 .clusters()
                 .getFirst();
@@ -74,9 +74,9 @@ class ClustersTest {
 
     @Test
     void countsFollowWhatHappens() {
-        office.withCluster("demo");
-        office.worker("demo");
-        office.definition("web");
+        fixture.withCluster("demo");
+        fixture.worker("demo");
+        fixture.definition("web");
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web").count(2));
         ecs.createService(
                 r -> r.cluster("demo").serviceName("s").taskDefinition("web").desiredCount(0));
@@ -100,9 +100,9 @@ class ClustersTest {
 
     @Test
     void aClusterInUseIsNotDeleted() {
-        office.withCluster("demo");
-        String worker = office.worker("demo");
-        office.definition("web");
+        fixture.withCluster("demo");
+        String worker = fixture.worker("demo");
+        fixture.definition("web");
         String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
                 .tasks()
                 .getFirst()
@@ -112,7 +112,7 @@ class ClustersTest {
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
                 .isInstanceOf(ClusterContainsServicesException.class);
         ecs.deleteService(r -> r.cluster("demo").service("s"));
-        office.reconcile(new ServiceKey("demo", "s"));
+        fixture.reconcile(new ServiceKey("demo", "s"));
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
                 .isInstanceOf(ClusterContainsContainerInstancesException.class);
         ecs.deregisterContainerInstance(
@@ -129,7 +129,7 @@ class ClustersTest {
 
     @Test
     void aDeletedClusterIsDescribedButNotUsed() {
-        office.withCluster("demo");
+        fixture.withCluster("demo");
         ecs.deleteCluster(r -> r.cluster("demo"));
         assertThat(ecs.listClusters().clusterArns()).isEmpty();
         assertThat(ecs.describeClusters(r -> r.clusters("demo"))
@@ -147,7 +147,7 @@ class ClustersTest {
     @Test
     void clustersAreListedInPages() {
         for (int i = 0; i < 7; i++) {
-            office.withCluster("c" + i);
+            fixture.withCluster("c" + i);
         }
         List<String> arns = ecs.listClustersPaginator(r -> r.maxResults(3)).clusterArns().stream()
                 .toList();
@@ -175,8 +175,8 @@ class ClustersTest {
 
     @Test
     void withoutQuorumTheClientShouldTryAgain() {
-        office.withCluster("demo");
-        office.log.setAvailable(false);
+        fixture.withCluster("demo");
+        fixture.log.setAvailable(false);
         assertThatThrownBy(ecs::listClusters).isInstanceOfSatisfying(ServerException.class, e -> {
             assertThat(e.statusCode()).isEqualTo(503);
             assertThat(e.awsErrorDetails().errorMessage()).contains("no quorum", "start the nodes that are down");
@@ -187,41 +187,41 @@ class ClustersTest {
     @Test
     void tagsAreFoundByTheNameOfTheirResource() {
         ecs.createCluster(r -> r.clusterName("demo").tags(tag("team", "a")));
-        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/demo"))
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "cluster/demo"))
                         .tags())
                 .containsExactly(tag("team", "a"));
-        office.definition("web");
+        fixture.definition("web");
         ecs.createService(r -> r.cluster("demo")
                 .serviceName("s")
                 .taskDefinition("web")
                 .desiredCount(0)
                 .tags(tag("k", "v")));
-        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "service/demo/s"))
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "service/demo/s"))
                         .tags())
                 .containsExactly(tag("k", "v"));
-        assertThat(ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "task-definition/web:1"))
+        assertThat(ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "task-definition/web:1"))
                         .tags())
                 .isEmpty();
         assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn("nonsense")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The ARN provided is invalid.");
-        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/ghost")))
+        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "cluster/ghost")))
                 .isInstanceOf(ClusterNotFoundException.class);
         ecs.createCluster(r -> r.clusterName("gone"));
         ecs.deleteCluster(r -> r.cluster("gone"));
         assertInvalid(
                 "The specified cluster is inactive. Specify an active cluster and try again.",
-                () -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "cluster/gone")));
-        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(Office.ARN + "service/demo/ghost")))
+                () -> ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "cluster/gone")));
+        assertThatThrownBy(() -> ecs.listTagsForResource(r -> r.resourceArn(ApiFixture.ARN + "service/demo/ghost")))
                 .isInstanceOf(EcsException.class)
                 .hasMessageContaining("not found");
     }
 
     @Test
     void whoAmIIsTheAccount() {
-        var identity = office.sts.getCallerIdentity();
-        assertThat(identity.account()).isEqualTo(Office.ACCOUNT);
-        assertThat(identity.userId()).isEqualTo(Office.ACCOUNT);
-        assertThat(identity.arn()).isEqualTo("arn:aws:iam::" + Office.ACCOUNT + ":root");
+        var identity = fixture.sts.getCallerIdentity();
+        assertThat(identity.account()).isEqualTo(ApiFixture.ACCOUNT);
+        assertThat(identity.userId()).isEqualTo(ApiFixture.ACCOUNT);
+        assertThat(identity.arn()).isEqualTo("arn:aws:iam::" + ApiFixture.ACCOUNT + ":root");
     }
 }

@@ -21,8 +21,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ContainerInstancesTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private ContainerInstance describe(String arn) {
         return ecs.describeContainerInstances(
@@ -39,14 +39,14 @@ class ContainerInstancesTest {
                 Attribute.builder().name("ecs.capability.container-ordering").build());
         var tag = Tag.builder().key("k").value("v").build();
         ContainerInstance instance = ecs.registerContainerInstance(
-                        r -> r.cluster("demo").attributes(attributes).tags(tag).totalResources(Office.resources()))
+                        r -> r.cluster("demo").attributes(attributes).tags(tag).totalResources(ApiFixture.resources()))
                 .containerInstance();
         assertThat(instance.attributes()).containsExactlyInAnyOrderElementsOf(attributes);
         assertThat(instance.status()).isEqualTo("ACTIVE");
         assertThat(instance.agentConnected()).isFalse();
         assertThat(instance.tags()).containsExactly(tag);
         assertThat(instance.containerInstanceArn()).endsWith("/" + instance.ec2InstanceId());
-        assertThat(instance.registeredAt()).isEqualTo(office.time.now());
+        assertThat(instance.registeredAt()).isEqualTo(fixture.time.now());
     }
 
     @Test
@@ -56,7 +56,7 @@ class ContainerInstancesTest {
                  "imageId": "ami-0c55b159", "availabilityZone": "us-east-1b", "kernelId": null}
                 """;
         ecs.registerContainerInstance(
-                r -> r.cluster("demo").instanceIdentityDocument(document).totalResources(Office.resources()));
+                r -> r.cluster("demo").instanceIdentityDocument(document).totalResources(ApiFixture.resources()));
         String arn = ecs.listContainerInstances(r -> r.cluster("demo").filter("ec2InstanceId == i-0598c7d356eba48d7"))
                 .containerInstanceArns()
                 .getFirst();
@@ -81,16 +81,16 @@ class ContainerInstancesTest {
     @Test
     void aBrokenIdentityDocumentIsRefused() {
         assertThatThrownBy(() -> ecs.registerContainerInstance(
-                        r -> r.cluster("demo").instanceIdentityDocument("{").totalResources(Office.resources())))
+                        r -> r.cluster("demo").instanceIdentityDocument("{").totalResources(ApiFixture.resources())))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("identity document");
     }
 
     @Test
     void resourcesShowWhatIsLeft() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         ecs.registerTaskDefinition(r -> r.family("web")
-                .containerDefinitions(Office.container("main")
+                .containerDefinitions(ApiFixture.container("main")
                         .cpu(100)
                         .portMappings(p -> p.containerPort(80).hostPort(8080))
                         .build()));
@@ -112,11 +112,11 @@ class ContainerInstancesTest {
 
     @Test
     void registeringAgainKeepsTheInstanceAndItsUsersAttributes() {
-        String arn = office.worker("demo", "stack=blue", "ecs.os-type=linux");
+        String arn = fixture.worker("demo", "stack=blue", "ecs.os-type=linux");
         ContainerInstance again = ecs.registerContainerInstance(r -> r.cluster("demo")
                         .containerInstanceArn(arn)
                         .attributes(a -> a.name("ecs.os-family").value("L"))
-                        .totalResources(Office.resources()))
+                        .totalResources(ApiFixture.resources()))
                 .containerInstance();
         assertThat(again.containerInstanceArn()).isEqualTo(arn);
         assertThat(again.attributes()).extracting(Attribute::name).containsExactly("ecs.os-family", "stack");
@@ -133,17 +133,17 @@ class ContainerInstancesTest {
                    {"name": "MEMORY", "type": "INTEGER", "integerValue": 1}]}
                 """;
         byte[] body = json.getBytes(StandardCharsets.UTF_8);
-        String first = text(office.send("RegisterContainerInstance", body));
-        assertThat(text(office.send("RegisterContainerInstance", body))).isEqualTo(first);
+        String first = text(fixture.send("RegisterContainerInstance", body));
+        assertThat(text(fixture.send("RegisterContainerInstance", body))).isEqualTo(first);
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .hasSize(1);
         byte[] next = json.replace("boot-1", "boot-2").getBytes(StandardCharsets.UTF_8);
-        assertThat(text(office.send("RegisterContainerInstance", next))).isNotEqualTo(first);
+        assertThat(text(fixture.send("RegisterContainerInstance", next))).isNotEqualTo(first);
 
         for (String arn : ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns()) {
             ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn));
         }
-        assertThat(text(office.send("RegisterContainerInstance", body))).contains("is not registered");
+        assertThat(text(fixture.send("RegisterContainerInstance", body))).contains("is not registered");
         assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                 .isEmpty();
     }
@@ -154,10 +154,10 @@ class ContainerInstancesTest {
 
     @Test
     void anInstanceThatIsGoneCannotRegisterAgain() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn));
         assertThatThrownBy(() -> ecs.registerContainerInstance(
-                        r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources())))
+                        r -> r.cluster("demo").containerInstanceArn(arn).totalResources(ApiFixture.resources())))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("not registered");
     }
@@ -165,27 +165,27 @@ class ContainerInstancesTest {
     @Test
     void agentsLearnWhatIsWrong() {
         assertThatThrownBy(
-                        () -> ecs.registerContainerInstance(r -> r.cluster("x").totalResources(Office.resources())))
+                        () -> ecs.registerContainerInstance(r -> r.cluster("x").totalResources(ApiFixture.resources())))
                 .isInstanceOf(ClusterNotFoundException.class);
         assertThatThrownBy(() -> ecs.registerContainerInstance(r -> r.cluster("demo")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("CPU");
         assertThatThrownBy(() -> ecs.registerContainerInstance(r -> r.cluster("demo")
-                        .totalResources(Office.resources())
+                        .totalResources(ApiFixture.resources())
                         .platformDevices(
                                 p -> p.id("g").type("GPU"), p -> p.id("g").type("GPU"))))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("'g' more than once");
-        office.log.setAvailable(false);
+        fixture.log.setAvailable(false);
         assertThatThrownBy(() ->
-                        ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources())))
+                        ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(ApiFixture.resources())))
                 .isInstanceOf(ServerException.class);
     }
 
     @Test
     void aMachineWithTasksIsDeregisteredByForceOnly() {
-        String arn = office.worker("demo");
-        office.definition("web");
+        String arn = fixture.worker("demo");
+        fixture.definition("web");
         String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"))
                 .tasks()
                 .getFirst()
@@ -216,7 +216,7 @@ class ContainerInstancesTest {
         var failure = ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(id))
                 .failures()
                 .getFirst();
-        assertThat(failure.arn()).isEqualTo(Office.ARN + "container-instance/demo/" + id);
+        assertThat(failure.arn()).isEqualTo(ApiFixture.ARN + "container-instance/demo/" + id);
         assertThat(failure.reason()).isEqualTo("MISSING");
         assertThatThrownBy(
                         () -> ecs.listContainerInstances(r -> r.cluster("demo").filter("x == y")))
@@ -229,7 +229,7 @@ class ContainerInstancesTest {
 
     @Test
     void instancesAreListedInPagesAndByStatus() {
-        IntStream.range(0, 5).forEach(_ -> office.worker("demo"));
+        IntStream.range(0, 5).forEach(_ -> fixture.worker("demo"));
         var all =
                 ecs
                         .listContainerInstancesPaginator(r -> r.cluster("demo").maxResults(2))

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
-import static io.gantry.control.services.ecs.api.Office.container;
+import static io.gantry.control.services.ecs.api.ApiFixture.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;

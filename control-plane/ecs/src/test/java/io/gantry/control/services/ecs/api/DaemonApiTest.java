@@ -20,11 +20,11 @@ import software.amazon.awssdk.services.ecs.model.TaskField;
 /** Tests daemon services, zone rebalancing and task tags through the API. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class DaemonApiTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private Service create(Consumer<CreateServiceRequest.Builder> change) {
-        office.definition("web");
+        fixture.definition("web");
         var request =
                 CreateServiceRequest.builder().cluster("demo").serviceName("s").taskDefinition("web");
         change.accept(request);
@@ -42,7 +42,7 @@ class DaemonApiTest {
     }
 
     private List<Task> tasks() {
-        office.reconcile(new ServiceKey("demo", "s"));
+        fixture.reconcile(new ServiceKey("demo", "s"));
         List<String> arns =
                 ecs.listTasks(r -> r.cluster("demo").serviceName("s")).taskArns();
         return ecs.describeTasks(r -> r.cluster("demo").tasks(arns).include(TaskField.TAGS))
@@ -51,8 +51,8 @@ class DaemonApiTest {
 
     @Test
     void aDaemonHasEcsDefaultsAndCountsMachines() {
-        office.worker("demo");
-        office.worker("demo");
+        fixture.worker("demo");
+        fixture.worker("demo");
         Service service = daemon();
         assertThat(service.schedulingStrategyAsString()).isEqualTo("DAEMON");
         assertThat(service.desiredCount()).isEqualTo(2);
@@ -116,7 +116,7 @@ class DaemonApiTest {
 
     @Test
     void tasksOfAServiceHaveItsTagsAndThoseOfEcs() {
-        office.worker("demo");
+        fixture.worker("demo");
         Tag team = Tag.builder().key("team").value("a").build();
         create(r -> r.desiredCount(1)
                 .tags(team)
@@ -131,11 +131,11 @@ class DaemonApiTest {
 
     @Test
     void tasksWithoutServiceHaveTheTagsOfTheirDefinition() {
-        office.worker("demo");
+        fixture.worker("demo");
         Tag team = Tag.builder().key("team").value("a").build();
         ecs.registerTaskDefinition(r -> r.family("web")
                 .tags(team)
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         Task task = ecs.runTask(r -> r.cluster("demo")
                         .taskDefinition("web")
                         .propagateTags(PropagateTags.TASK_DEFINITION)

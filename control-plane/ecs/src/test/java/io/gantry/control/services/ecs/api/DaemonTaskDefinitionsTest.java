@@ -22,10 +22,10 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 /** Daemon task definitions as clients see them. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class DaemonTaskDefinitionsTest {
-    private static final String FULL = Office.ARN + "daemon-task-definition/";
+    private static final String FULL = ApiFixture.ARN + "daemon-task-definition/";
 
-    private final Office office = new Office();
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture();
+    private final EcsClient ecs = fixture.ecs;
 
     private String register(String family, Consumer<RegisterDaemonTaskDefinitionRequest.Builder> change) {
         var request = RegisterDaemonTaskDefinitionRequest.builder()
@@ -99,7 +99,7 @@ class DaemonTaskDefinitionsTest {
 
     @Test
     void itsFamiliesAreNotThoseOfTaskDefinitions() {
-        office.definition("agent");
+        fixture.definition("agent");
         assertThat(register("agent")).endsWith("agent:1");
         assertThat(register("agent")).endsWith("agent:2");
         assertThat(ecs.listTaskDefinitions().taskDefinitionArns())

@@ -21,8 +21,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinitionStatus;
 class DeleteTaskDefinitionsTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private void inactive(String... names) {
         for (String name : names) {
@@ -36,8 +36,8 @@ class DeleteTaskDefinitionsTest {
     }
 
     private void pass(Duration duration) {
-        office.time.advance(duration);
-        office.submit(new Command.Tick());
+        fixture.time.advance(duration);
+        fixture.submit(new Command.Tick());
     }
 
     private List<String> listed(String status) {
@@ -48,7 +48,7 @@ class DeleteTaskDefinitionsTest {
 
     @Test
     void anInactiveRevisionGoesAndItsNumberIsNotGivenOutAgain() {
-        office.definition("web");
+        fixture.definition("web");
         inactive("web:1");
         TaskDefinition going = ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web:1"))
                 .taskDefinitions()
@@ -70,21 +70,21 @@ class DeleteTaskDefinitionsTest {
         assertThat(ecs.listTaskDefinitionFamilies().families()).isEmpty();
         assertThat(ecs.listTaskDefinitionFamilies(r -> r.status("INACTIVE")).families())
                 .isEmpty();
-        assertThat(office.definition("web")).endsWith("web:2");
+        assertThat(fixture.definition("web")).endsWith("web:2");
         assertThat(ecs.listTaskDefinitionFamilies().families()).containsExactly("web");
     }
 
     @Test
     void whatCannotBeDeletedIsAFailureOfItsOwn() {
-        office.definition("web");
-        office.definition("web");
+        fixture.definition("web");
+        fixture.definition("web");
         inactive("web:1");
         var reply = ecs.deleteTaskDefinitions(
-                r -> r.taskDefinitions(Office.ARN + "task-definition/web:1", "web:2", "web:9"));
+                r -> r.taskDefinitions(ApiFixture.ARN + "task-definition/web:1", "web:2", "web:9"));
         assertThat(reply.taskDefinitions()).hasSize(1);
         assertThat(reply.failures())
                 .extracting(Failure::arn)
-                .containsExactly(Office.ARN + "task-definition/web:2", Office.ARN + "task-definition/web:9");
+                .containsExactly(ApiFixture.ARN + "task-definition/web:2", ApiFixture.ARN + "task-definition/web:9");
         assertThat(reply.failures())
                 .extracting(Failure::reason)
                 .containsExactly(
@@ -97,7 +97,7 @@ class DeleteTaskDefinitionsTest {
 
     @Test
     void deletingTwiceIsFine() {
-        office.definition("web");
+        fixture.definition("web");
         inactive("web:1");
         delete("web:1");
         var first = ecs.describeTaskDefinition(r -> r.taskDefinition("web:1")).taskDefinition();
@@ -131,7 +131,7 @@ class DeleteTaskDefinitionsTest {
                 "arn:aws:ecs:ap-south-2:999999999999:task-definition/web:1"
             })
     void aMalformedNameIsOneFailure(String name) {
-        office.definition("web");
+        fixture.definition("web");
         inactive("web:1");
         var failure = Failure.builder()
                 .arn(name)
@@ -150,8 +150,8 @@ class DeleteTaskDefinitionsTest {
 
     @Test
     void nothingNewIsMadeOfADeletedRevision() {
-        office.worker("demo");
-        office.definition("web");
+        fixture.worker("demo");
+        fixture.definition("web");
         inactive("web:1");
         delete("web:1");
         assertThatThrownBy(() -> ecs.runTask(r -> r.cluster("demo").taskDefinition("web:1")))
@@ -166,8 +166,8 @@ class DeleteTaskDefinitionsTest {
 
     @Test
     void aRevisionStaysAsLongAsATaskRuns() {
-        office.worker("demo");
-        office.definition("web");
+        fixture.worker("demo");
+        fixture.definition("web");
         String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("web:1"))
                 .tasks()
                 .getFirst()
@@ -177,7 +177,7 @@ class DeleteTaskDefinitionsTest {
         pass(Duration.ofMinutes(30));
         assertThat(listed("DELETE_IN_PROGRESS")).containsExactly("web:1");
         ecs.stopTask(r -> r.cluster("demo").task(task));
-        office.report(task, "STOPPED");
+        fixture.report(task, "STOPPED");
         pass(Duration.ofMinutes(2));
         assertThat(listed("DELETE_IN_PROGRESS")).isEmpty();
         assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(task)).tasks())
@@ -186,32 +186,32 @@ class DeleteTaskDefinitionsTest {
 
     @Test
     void aServiceGoesOnAndScalesUntilItIsGone() {
-        office.worker("demo");
-        office.definition("web");
+        fixture.worker("demo");
+        fixture.definition("web");
         ecs.createService(r ->
                 r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(0));
         inactive("web:1");
         delete("web:1");
         pass(Duration.ofMinutes(5));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(2));
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns()).hasSize(2);
         pass(Duration.ofMinutes(5));
         assertThat(listed("DELETE_IN_PROGRESS")).containsExactly("web:1");
         ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         ecs.listTasks(r -> r.cluster("demo").desiredStatus("STOPPED"))
                 .taskArns()
-                .forEach(task -> office.report(task, "STOPPED"));
+                .forEach(task -> fixture.report(task, "STOPPED"));
         pass(Duration.ofMinutes(2));
         assertThat(listed("DELETE_IN_PROGRESS")).isEmpty();
     }
 
     @Test
     void theRevisionThatAServiceMayGoBackToStays() {
-        office.worker("demo");
-        office.definition("web");
-        office.definition("web");
+        fixture.worker("demo");
+        fixture.definition("web");
+        fixture.definition("web");
         ecs.createService(r ->
                 r.cluster("demo").serviceName("web").taskDefinition("web:1").desiredCount(1));
         settle();
@@ -231,12 +231,12 @@ class DeleteTaskDefinitionsTest {
     /** Lets agents do what the service wants, and gives tasks time to prove themselves. */
     private void settle() {
         pass(Duration.ofMinutes(1));
-        office.reconcile(WEB);
-        office.log
+        fixture.reconcile(WEB);
+        fixture.log
                 .ecs()
                 .tasksOf(WEB)
                 .toList()
-                .forEach(task ->
-                        office.report(Office.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
+                .forEach(task -> fixture.report(
+                        ApiFixture.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
     }
 }

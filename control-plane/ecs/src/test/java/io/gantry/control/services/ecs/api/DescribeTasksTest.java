@@ -22,13 +22,13 @@ import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.TaskField;
 
 class DescribeTasksTest {
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
     private final DescribeTasks.Cache described = new DescribeTasks.Cache();
 
     /** The answer as its parts make it, which has to be what its model makes. */
     private String described(DescribeTasksRequest request) {
         var caller = new Caller(Identity.ANONYMOUS, Map.<String, String>of()::get);
-        var answer = new DescribeTasks(EcsRequest.reading(office.context, caller), described, request);
+        var answer = new DescribeTasks(EcsRequest.reading(fixture.context, caller), described, request);
         byte[] written = new HttpReply(200, "", Map.of(), answer.json()).body();
         String text = new String(written, UTF_8);
         assertThat(text).isEqualTo(new String(JsonForm.of(answer.model()), UTF_8));
@@ -37,9 +37,9 @@ class DescribeTasksTest {
 
     @Test
     void whatWasWrittenBeforeIsWrittenAnewOnceItChanges() {
-        office.definition("web");
-        String worker = office.worker("demo");
-        List<String> arns = office
+        fixture.definition("web");
+        String worker = fixture.worker("demo");
+        List<String> arns = fixture
                 .ecs
                 .runTask(r -> r.cluster("demo")
                         .taskDefinition("web")
@@ -55,9 +55,9 @@ class DescribeTasksTest {
         assertThat(described(all)).isEqualTo(first);
         assertThat(described(all.toBuilder().include(TaskField.TAGS).build())).contains("\"tags\":[{");
 
-        office.report(arns.getFirst(), "RUNNING");
+        fixture.report(arns.getFirst(), "RUNNING");
         assertThat(described(all)).contains("PENDING").contains("\"lastStatus\":\"RUNNING\"");
-        office.disconnect(worker);
+        fixture.disconnect(worker);
         assertThat(described(all)).contains("DISCONNECTED").doesNotContain("\"CONNECTED\"");
     }
 
@@ -83,7 +83,7 @@ class DescribeTasksTest {
                 null,
                 Map.of("content-type", "application/cbor", "host", "localhost")::get,
                 Json.CBOR.write(request, Structure.of(DescribeTasksRequest.class)));
-        HttpReply reply = office.dispatcher.dispatch(call);
+        HttpReply reply = fixture.dispatcher.dispatch(call);
         assertThat(reply.status()).isEqualTo(200);
         var answer = (DescribeTasksResponse) Json.CBOR.read(reply.body(), Structure.of(DescribeTasksResponse.class));
         assertThat(answer.failures().getFirst().reason()).isEqualTo("MISSING");

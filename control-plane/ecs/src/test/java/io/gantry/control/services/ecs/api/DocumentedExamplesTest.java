@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.services.ecs.api.Story.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ class DocumentedExamplesTest {
     /** Machines need not be those of EC2. */
     private static final List<String> NOT_SHOWN = List.of(".containerInstances.ec2InstanceId is MISSING");
 
-    private final Office office = new Office();
+    private final ApiFixture fixture = new ApiFixture();
 
     record Example(String operation, ObjectNode input, JsonNode output) {
         @Override
@@ -31,7 +31,7 @@ class DocumentedExamplesTest {
 
     static Stream<Example> examples() {
         var examples = new ArrayList<Example>();
-        Story.resource("documented.json")
+        RequestCorpus.resource("documented.json")
                 .path("examples")
                 .properties()
                 .forEach(each -> each.getValue()
@@ -43,32 +43,33 @@ class DocumentedExamplesTest {
     /** Makes what the examples take for granted; answers what to say for what they call it. */
     private Map<String, String> prepare() {
         for (String cluster : List.of("default", "my_cluster", "test")) {
-            office.withCluster(cluster);
+            fixture.withCluster(cluster);
         }
-        office.ecs.createCluster(r ->
+        fixture.ecs.createCluster(r ->
                 r.clusterName("dev").tags(Tag.builder().key("team").value("dev").build()));
-        String machine = office.worker("default");
-        office.worker("default");
+        String machine = fixture.worker("default");
+        fixture.worker("default");
         for (int i = 0; i < 8; i++) {
-            office.ecs.registerTaskDefinition(r -> r.family("hello_world")
+            fixture.ecs.registerTaskDefinition(r -> r.family("hello_world")
                     .containerDefinitions(
-                            Office.container("wordpress").links("mysql").build(),
-                            Office.container("mysql").build()));
+                            ApiFixture.container("wordpress").links("mysql").build(),
+                            ApiFixture.container("mysql").build()));
         }
         for (String family : List.of(
                 "sleep360", "amazon-ecs-sample", "hpcc", "hpcc-c4-8xlarge", "wordpress", "console-sample-app-static")) {
-            office.definition(family);
+            fixture.definition(family);
         }
         for (String service : List.of("my-http-service", "ecs-simple-service-1")) {
-            office.ecs.createService(r -> r.serviceName(service)
+            fixture.ecs.createService(r -> r.serviceName(service)
                     .taskDefinition("amazon-ecs-sample")
                     .desiredCount(service.startsWith("my") ? 0 : 1));
         }
-        Life.of(office, 2);
-        String task = office.ecs.listTasks(r -> r.cluster("default")).taskArns().getFirst();
+        ClusterDriver.runRounds(fixture, 2);
+        String task =
+                fixture.ecs.listTasks(r -> r.cluster("default")).taskArns().getFirst();
         return Map.of(
-                "<aws_account_id>", Office.ACCOUNT,
-                "region:aws_account_id", "us-east-1:" + Office.ACCOUNT,
+                "<aws_account_id>", ApiFixture.ACCOUNT,
+                "region:aws_account_id", "us-east-1:" + ApiFixture.ACCOUNT,
                 "container_instance_UUID", machine,
                 "f2756532-8f13-4d53-87c9-aed50dc94cd7", machine,
                 "f6bbb147-5370-4ace-8c73-c7181ded911f", machine,
@@ -83,17 +84,17 @@ class DocumentedExamplesTest {
         for (var each : prepare().entrySet()) {
             input = input.replace(each.getKey(), each.getValue());
         }
-        var call = new Call(example.operation(), (ObjectNode) Story.JSON.readTree(input));
-        HttpReply reply = Story.send(office, call);
+        var call = new Call(example.operation(), (ObjectNode) RequestCorpus.JSON.readTree(input));
+        HttpReply reply = RequestCorpus.send(fixture, call);
         if (example.input().has("loadBalancers")) {
-            assertThat(Story.text(reply)).contains("loadBalancerName' is not supported");
+            assertThat(RequestCorpus.text(reply)).contains("loadBalancerName' is not supported");
             return;
         }
-        assertThat(reply.status()).as(Story.text(reply)).isEqualTo(200);
+        assertThat(reply.status()).as(RequestCorpus.text(reply)).isEqualTo(200);
         var missing = new ArrayList<String>();
-        compare("", example.output(), Story.JSON.readTree(Story.text(reply)), missing);
+        compare("", example.output(), RequestCorpus.JSON.readTree(RequestCorpus.text(reply)), missing);
         missing.removeAll(NOT_SHOWN);
-        assertThat(missing).as(Story.text(reply)).isEmpty();
+        assertThat(missing).as(RequestCorpus.text(reply)).isEmpty();
     }
 
     /** Documented times are texts, but numbers on the wire. */

@@ -31,13 +31,13 @@ class ExecuteCommandTest {
                     + " run or the execute command agent isn’t running. Wait and try again or run a"
                     + " new task with execute command enabled and try again.";
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
     private final String worker =
-            office.worker("demo", GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
+            fixture.worker("demo", GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
 
     private String run(boolean enabled) {
-        office.definition("web");
+        fixture.definition("web");
         return ecs.runTask(r -> r.cluster("demo").taskDefinition("web").enableExecuteCommand(enabled))
                 .tasks()
                 .getFirst()
@@ -86,7 +86,7 @@ class ExecuteCommandTest {
                         .executeCommandConfiguration())
                 .isEqualTo(exec);
         String withoutRole = run(true);
-        office.report(withoutRole, "RUNNING");
+        fixture.report(withoutRole, "RUNNING");
         assertThatThrownBy(() -> ecs.executeCommand(request(withoutRole, _ -> {})))
                 .hasMessageContaining("needs a task role");
 
@@ -98,10 +98,10 @@ class ExecuteCommandTest {
                 .tasks()
                 .getFirst()
                 .taskArn();
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         ecs.executeCommand(request(task, _ -> {}));
 
-        var logging = office.commands.getLast().logging();
+        var logging = fixture.commands.getLast().logging();
         assertThat(logging.destination()).isEqualTo(exec.logConfiguration());
         assertThat(logging.taskRole().role()).isEqualTo(new AssumedRole(role, task, true));
 
@@ -116,23 +116,23 @@ class ExecuteCommandTest {
     void aSessionBeginsInTheOnlyContainer() {
         String task = run(true);
         assertThat(agent(task).lastStatus()).isEqualTo("PENDING");
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         assertThat(agent(task).nameAsString()).isEqualTo("ExecuteCommandAgent");
         assertThat(agent(task).lastStatus()).isEqualTo("RUNNING");
-        assertThat(agent(task).lastStartedAt()).isEqualTo(office.time.now());
+        assertThat(agent(task).lastStartedAt()).isEqualTo(fixture.time.now());
 
         var session = ecs.executeCommand(request(task, r -> r.command("ls -l '/my dir'")));
         assertThat(session.containerName()).isEqualTo("main");
-        assertThat(session.containerArn()).startsWith(Office.ARN + "container/demo/");
+        assertThat(session.containerArn()).startsWith(ApiFixture.ARN + "container/demo/");
         assertThat(session.taskArn()).isEqualTo(task);
-        assertThat(session.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
+        assertThat(session.clusterArn()).isEqualTo(ApiFixture.ARN + "cluster/demo");
         assertThat(session.interactive()).isTrue();
         assertThat(session.session().sessionId()).isEqualTo("s-1");
         assertThat(session.session().tokenValue()).isEqualTo("t0ken");
         assertThat(session.session().streamUrl()).endsWith("/channel?session=s-1");
-        assertThat(office.commands.getFirst().words()).containsExactly("ls", "-l", "/my dir");
+        assertThat(fixture.commands.getFirst().words()).containsExactly("ls", "-l", "/my dir");
 
-        office.report(task, "STOPPED");
+        fixture.report(task, "STOPPED");
         assertThat(agent(task).lastStatus()).isEqualTo("STOPPED");
         refused(InvalidParameterException.class, NOT_ENABLED, request(task, r -> {}));
     }
@@ -140,7 +140,7 @@ class ExecuteCommandTest {
     @Test
     void requestsThatCannotBeServedAreRefusedInTheWordsOfEcs() {
         String task = run(true);
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         refused(ClusterNotFoundException.class, "Cluster not found.", request(task, r -> r.cluster("other")));
         refused(
                 InvalidParameterException.class,
@@ -155,22 +155,22 @@ class ExecuteCommandTest {
                 InvalidParameterException.class,
                 "The task has no container 'side', only main.",
                 request(task, r -> r.container("side")));
-        office.disconnect(worker);
+        fixture.disconnect(worker);
         refused(
                 TargetNotConnectedException.class,
                 "The execute command failed due to an internal error. Try again later.",
                 request(task, r -> {}));
-        assertThat(office.commands).isEmpty();
+        assertThat(fixture.commands).isEmpty();
     }
 
     @Test
     void itMustHaveBeenEnabledAndTheMachineMustBeAbleTo() {
         String task = run(false);
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         refused(InvalidParameterException.class, NOT_ENABLED, request(task, r -> {}));
 
         ecs.createCluster(r -> r.clusterName("amazon"));
-        office.worker("amazon");
+        fixture.worker("amazon");
         String other = ecs.runTask(
                         r -> r.cluster("amazon").taskDefinition("web").enableExecuteCommand(true))
                 .tasks()
@@ -201,12 +201,12 @@ class ExecuteCommandTest {
     })
     void theSocketIsWhereTheRequestWentTo(String host, String protocol, String expected) {
         String task = run(true);
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         Map<String, String> headers =
                 protocol == null ? Map.of("host", host) : Map.of("host", host, "x-forwarded-proto", protocol);
         String request =
                 "{\"cluster\":\"demo\",\"task\":\"%s\",\"interactive\":true,\"command\":\"sh\"}".formatted(task);
-        HttpReply reply = office.send("ExecuteCommand", request.getBytes(StandardCharsets.UTF_8), headers);
+        HttpReply reply = fixture.send("ExecuteCommand", request.getBytes(StandardCharsets.UTF_8), headers);
         assertThat(new String(reply.body(), StandardCharsets.UTF_8)).contains("\"streamUrl\":\"" + expected);
     }
 
@@ -214,12 +214,12 @@ class ExecuteCommandTest {
     @Test
     void sessionsAreResumedAndTerminatedAsInSystemsManager() {
         String task = run(true);
-        office.report(task, "RUNNING");
+        fixture.report(task, "RUNNING");
         ecs.executeCommand(request(task, r -> {}));
         assertThat(ssm("ResumeSession"))
                 .contains("\"SessionId\":\"s-1\"", "\"TokenValue\":\"t0ken\"", "\"StreamUrl\":\"ws");
         assertThat(ssm("TerminateSession")).contains("\"SessionId\":\"s-1\"");
-        assertThat(office.commands).isEmpty();
+        assertThat(fixture.commands).isEmpty();
     }
 
     private String ssm(String operation) {
@@ -231,7 +231,7 @@ class ExecuteCommandTest {
                 "host",
                 "localhost");
         byte[] body = "{\"SessionId\":\"s-1\"}".getBytes(StandardCharsets.UTF_8);
-        HttpReply reply = office.dispatcher.dispatch(new HttpRequest("POST", "/", null, headers::get, body));
+        HttpReply reply = fixture.dispatcher.dispatch(new HttpRequest("POST", "/", null, headers::get, body));
         assertThat(reply.status()).isEqualTo(200);
         return new String(reply.body(), StandardCharsets.UTF_8);
     }

@@ -28,8 +28,8 @@ class ExpressServicesTest {
     private static final String INFRASTRUCTURE = "arn:aws:iam::123456789012:role/infrastructure";
     private static final ServiceKey SHOP = new ServiceKey("demo", "shop");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private ECSExpressGatewayService create(Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
         return ecs.createExpressGatewayService(r -> r.cluster("demo")
@@ -43,17 +43,17 @@ class ExpressServicesTest {
 
     @Test
     void anImageIsEnoughForAServiceThatRuns() {
-        office.worker("demo");
+        fixture.worker("demo");
         ECSExpressGatewayService made =
                 create(r -> r.tags(Tag.builder().key("team").value("a").build()));
-        assertThat(made.serviceArn()).isEqualTo(Office.ARN + "service/demo/shop");
-        assertThat(made.cluster()).isEqualTo(Office.ARN + "cluster/demo");
+        assertThat(made.serviceArn()).isEqualTo(ApiFixture.ARN + "service/demo/shop");
+        assertThat(made.cluster()).isEqualTo(ApiFixture.ARN + "cluster/demo");
         assertThat(made.infrastructureRoleArn()).isEqualTo(INFRASTRUCTURE);
         assertThat(made.status().statusCode()).isEqualTo(ExpressGatewayServiceStatusCode.ACTIVE);
-        assertThat(made.currentDeployment()).startsWith(Office.ARN + "service-deployment/demo/shop/");
+        assertThat(made.currentDeployment()).startsWith(ApiFixture.ARN + "service-deployment/demo/shop/");
         assertThat(made.tags()).hasSize(1);
         ExpressGatewayServiceConfiguration active = made.activeConfigurations().getFirst();
-        assertThat(active.serviceRevisionArn()).startsWith(Office.ARN + "service-revision/demo/shop/");
+        assertThat(active.serviceRevisionArn()).startsWith(ApiFixture.ARN + "service-revision/demo/shop/");
         assertThat(active.cpu()).isEqualTo("256");
         assertThat(active.memory()).isEqualTo("512");
         assertThat(active.executionRoleArn()).isEqualTo(EXECUTION);
@@ -63,7 +63,7 @@ class ExpressServicesTest {
         assertThat(active.hasIngressPaths()).isTrue();
         assertThat(active.ingressPaths()).isEmpty();
 
-        office.reconcile(SHOP);
+        fixture.reconcile(SHOP);
         var task = ecs.describeTasks(r -> r.cluster("demo")
                         .tasks(ecs.listTasks(l -> l.cluster("demo")).taskArns()))
                 .tasks()
@@ -79,11 +79,11 @@ class ExpressServicesTest {
                 .services()
                 .getFirst();
         assertThat(service.resourceManagementType()).isEqualTo(ResourceManagementType.ECS);
-        office.definition("web");
+        fixture.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(0));
         assertThat(listed(ResourceManagementType.ECS)).containsExactly(arn);
-        assertThat(listed(ResourceManagementType.CUSTOMER)).containsExactly(Office.ARN + "service/demo/web");
+        assertThat(listed(ResourceManagementType.CUSTOMER)).containsExactly(ApiFixture.ARN + "service/demo/web");
 
         ecs.updateService(r -> r.cluster("demo").service("shop").desiredCount(3));
         assertThat(describe(arn)
@@ -192,10 +192,10 @@ class ExpressServicesTest {
 
     @Test
     void servicesOfOtherKindsAreNotFound() {
-        office.definition("web");
+        fixture.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(0));
-        String arn = Office.ARN + "service/demo/web";
+        String arn = ApiFixture.ARN + "service/demo/web";
         assertThatThrownBy(() -> describe(arn)).isInstanceOf(ResourceNotFoundException.class);
         assertThatThrownBy(() -> ecs.deleteExpressGatewayService(r -> r.serviceArn(arn)))
                 .isInstanceOf(InvalidParameterException.class);
@@ -230,7 +230,7 @@ class ExpressServicesTest {
     @Test
     void onlyTheDefaultClusterIsCreatedOnDemand() {
         assertThatThrownBy(() -> create(r -> r.cluster("other"))).hasMessageContaining("Cluster not found");
-        assertThat(create(r -> r.cluster(null)).cluster()).isEqualTo(Office.ARN + "cluster/default");
+        assertThat(create(r -> r.cluster(null)).cluster()).isEqualTo(ApiFixture.ARN + "cluster/default");
         assertThat(ecs.describeClusters().clusters().getFirst().capacityProviders())
                 .containsExactly("FARGATE", "FARGATE_SPOT");
     }

@@ -21,8 +21,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 /** Fargate on the workers of an installation. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class FargateTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private TaskDefinition register(String cpu, String memory) {
         return register(cpu, memory, c -> {});
@@ -87,7 +87,7 @@ class FargateTest {
         assertThatThrownBy(() -> ecs.registerTaskDefinition(r -> r.family("x")
                         .requiresCompatibilities(Compatibility.FARGATE)
                         .memory("512")
-                        .containerDefinitions(Office.container("m").build())))
+                        .containerDefinitions(ApiFixture.container("m").build())))
                 .hasMessageContaining("'cpu'");
     }
 
@@ -103,7 +103,7 @@ class FargateTest {
     @Test
     void aWorkerThatSaysNothingServesFargate() {
         register("256", "512");
-        office.worker("demo");
+        fixture.worker("demo");
         Task task = run(r -> {});
         assertThat(task.launchTypeAsString()).isEqualTo("FARGATE");
         assertThat(task.platformVersion()).isEqualTo("1.4.0");
@@ -114,8 +114,8 @@ class FargateTest {
 
     @Test
     void onlyWhatSuitsFargateIsRunThere() {
-        office.worker("demo");
-        office.definition("plain");
+        fixture.worker("demo");
+        fixture.definition("plain");
         register("256", "512");
         assertThatThrownBy(() -> run(r -> r.taskDefinition("plain")))
                 .isInstanceOf(InvalidParameterException.class)
@@ -133,7 +133,7 @@ class FargateTest {
     @Test
     void withoutWorkersOfFargateTheRequestFindsNoCapacity() {
         register("256", "512");
-        office.worker("demo", "gantry.capacity-provider=pool");
+        fixture.worker("demo", "gantry.capacity-provider=pool");
         var answer = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE"));
         assertThat(answer.tasks()).isEmpty();
         assertThat(answer.failures().getFirst().reason()).startsWith("Capacity is unavailable");
@@ -146,8 +146,8 @@ class FargateTest {
                 .defaultCapacityProviderStrategy(
                         i -> i.capacityProvider("FARGATE_SPOT").weight(1)));
         register("256", "512");
-        office.worker("demo", "gantry.capacity-type=on-demand");
-        String spot = office.worker("demo", "gantry.capacity-type=spot");
+        fixture.worker("demo", "gantry.capacity-type=on-demand");
+        String spot = fixture.worker("demo", "gantry.capacity-type=spot");
         Task task = run(r -> r.launchType((String) null));
         assertThat(task.capacityProviderName()).isEqualTo("FARGATE_SPOT");
         assertThat(task.containerInstanceArn()).isEqualTo(spot);

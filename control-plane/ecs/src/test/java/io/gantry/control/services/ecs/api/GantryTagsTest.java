@@ -20,11 +20,11 @@ import software.amazon.awssdk.services.ecs.model.Task;
 
 /** Tests the {@code gantry:} tags, which extend ECS, through the SDK's client. */
 class GantryTagsTest {
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
 
     @BeforeEach
     void begin() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private static Tag tag(String key, String value) {
@@ -32,7 +32,7 @@ class GantryTagsTest {
     }
 
     private void create(Tag... tags) {
-        office.ecs.createService(r -> r.cluster("demo")
+        fixture.ecs.createService(r -> r.cluster("demo")
                 .serviceName("web")
                 .taskDefinition("web")
                 .desiredCount(1)
@@ -55,7 +55,7 @@ class GantryTagsTest {
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The value '%s' of the tag %s is invalid.".formatted(value, key))
                 .hasMessageContaining(form);
-        assertThatThrownBy(() -> office.ecs.runTask(
+        assertThatThrownBy(() -> fixture.ecs.runTask(
                         r -> r.cluster("demo").taskDefinition("web").tags(tag("gantry:priority", "-1"))))
                 .isInstanceOf(InvalidParameterException.class);
     }
@@ -71,7 +71,7 @@ class GantryTagsTest {
     @Test
     void keysAreRefusedWhereTheyMeanNothing() {
         assertThatThrownBy(() ->
-                        office.ecs.createCluster(r -> r.clusterName("other").tags(tag("gantry:max-parallel", "1"))))
+                        fixture.ecs.createCluster(r -> r.clusterName("other").tags(tag("gantry:max-parallel", "1"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The tag gantry:max-parallel has no meaning on a cluster.");
     }
@@ -94,7 +94,7 @@ class GantryTagsTest {
     @Test
     void aTaskGoesToAnotherProviderIfThereIsNoRoomWithItsOwn() {
         withProviders("a", "b");
-        office.worker("demo", "gantry.capacity-provider=b");
+        fixture.worker("demo", "gantry.capacity-provider=b");
         assertThatThrownBy(() -> run("a"))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("No Container Instances were found");
@@ -106,21 +106,21 @@ class GantryTagsTest {
     private void withProviders(String... names) {
         for (String name : names) {
             if (name.equals("b")) {
-                office.ecs.createCapacityProvider(r -> r.name(name));
+                fixture.ecs.createCapacityProvider(r -> r.name(name));
             }
         }
-        if (office.ecs
+        if (fixture.ecs
                 .describeCapacityProviders(r -> r.capacityProviders("a"))
                 .capacityProviders()
                 .isEmpty()) {
-            office.ecs.createCapacityProvider(r -> r.name("a"));
+            fixture.ecs.createCapacityProvider(r -> r.name("a"));
         }
-        office.ecs.putClusterCapacityProviders(
+        fixture.ecs.putClusterCapacityProviders(
                 r -> r.cluster("demo").capacityProviders(names).defaultCapacityProviderStrategy(List.of()));
     }
 
     private RunTaskResponse run(String provider, Tag... tags) {
-        return office.ecs.runTask(r -> r.cluster("demo")
+        return fixture.ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("web")
                 .capacityProviderStrategy(CapacityProviderStrategyItem.builder()
                         .capacityProvider(provider)
@@ -131,24 +131,24 @@ class GantryTagsTest {
 
     @Test
     void anImportantTaskGetsTheRoomOfAnotherOneWithinItsRequest() throws Exception {
-        office.worker("demo");
-        office.ecs.createService(r -> r.cluster("demo")
+        fixture.worker("demo");
+        fixture.ecs.createService(r -> r.cluster("demo")
                 .serviceName("low")
                 .taskDefinition("web")
                 .desiredCount(8)
                 .tags(tag("gantry:priority", "10")));
-        office.reconcile(new ServiceKey("demo", "low"));
+        fixture.reconcile(new ServiceKey("demo", "low"));
         CompletableFuture<RunTaskResponse> reply = CompletableFuture.supplyAsync(() ->
-                office.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").tags(tag("gantry:priority", "90"))));
+                fixture.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").tags(tag("gantry:priority", "90"))));
         Task victim = null;
         while (victim == null && !reply.isDone()) {
-            victim = office.ecs.describeTasks(r -> r.cluster("demo").tasks(tasks())).tasks().stream()
+            victim = fixture.ecs.describeTasks(r -> r.cluster("demo").tasks(tasks())).tasks().stream()
                     .filter(task -> "STOPPED".equals(task.desiredStatus()))
                     .findFirst()
                     .orElse(null);
         }
         Task stopping = Check.present(victim, "a victim");
-        office.report(stopping.taskArn(), "STOPPED");
+        fixture.report(stopping.taskArn(), "STOPPED");
         assertThat(reply.get().tasks()).hasSize(1);
         assertThat(reply.get().failures()).isEmpty();
         assertThat(stopping.stoppedReason()).isEqualTo("Task preempted by family:web of priority 90; its own is 10.");
@@ -157,7 +157,7 @@ class GantryTagsTest {
     private List<String> tasks() {
         var all = new ArrayList<String>();
         for (String status : List.of("RUNNING", "STOPPED")) {
-            all.addAll(office.ecs
+            all.addAll(fixture.ecs
                     .listTasks(r -> r.cluster("demo").desiredStatus(status))
                     .taskArns());
         }

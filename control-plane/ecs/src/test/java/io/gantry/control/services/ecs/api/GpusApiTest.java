@@ -17,17 +17,17 @@ import software.amazon.awssdk.services.ecs.model.Task;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class GpusApiTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private String machine(String... gpus) {
         String arn = ecs.registerContainerInstance(r -> r.cluster("demo")
-                        .totalResources(Office.resources())
+                        .totalResources(ApiFixture.resources())
                         .platformDevices(
                                 List.of(gpus).stream().map(GpusApiTest::device).toList()))
                 .containerInstance()
                 .containerInstanceArn();
-        office.connect(arn);
+        fixture.connect(arn);
         return arn;
     }
 
@@ -58,7 +58,7 @@ class GpusApiTest {
 
     @Test
     void machinesShowWhatTheyHaveAndWhatIsLeft() {
-        office.definition("web");
+        fixture.definition("web");
         String arn = machine("GPU-2", "GPU-1");
         assertThat(gpus(describe(arn).registeredResources())).containsExactly("GPU-2", "GPU-1");
 
@@ -72,7 +72,7 @@ class GpusApiTest {
         assertThat(tooMany.failures().getFirst().reason()).isEqualTo("RESOURCE:GPU");
         assertThat(tooMany.failures().getFirst().arn()).isEqualTo(arn);
 
-        office.report(task.taskArn(), "STOPPED");
+        fixture.report(task.taskArn(), "STOPPED");
         assertThat(gpus(describe(arn).remainingResources())).containsExactly("GPU-2", "GPU-1");
         Container stopped = ecs.describeTasks(r -> r.cluster("demo").tasks(task.taskArn()))
                 .tasks()
@@ -84,7 +84,7 @@ class GpusApiTest {
 
     @Test
     void machinesWithoutShowNone() {
-        office.definition("web");
+        fixture.definition("web");
         String arn = machine();
         assertThat(describe(arn).registeredResources())
                 .extracting(Resource::name)
@@ -97,7 +97,7 @@ class GpusApiTest {
 
     @Test
     void onlyWholeGpusCanBeAskedFor() {
-        office.definition("web");
+        fixture.definition("web");
         machine("g");
         for (String value : List.of("0", "-1", "half", "ALL", "1.5")) {
             assertThatThrownBy(() -> run("GPU", value))

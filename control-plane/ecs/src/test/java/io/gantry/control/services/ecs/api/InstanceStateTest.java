@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRe
 class InstanceStateTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     private UpdateContainerInstancesStateResponse update(String status, String... instances) {
         return ecs.updateContainerInstancesState(
@@ -60,8 +60,8 @@ class InstanceStateTest {
 
     @Test
     void machinesAreDrainedAndTakenBack() {
-        String one = office.worker("demo");
-        String two = office.worker("demo");
+        String one = fixture.worker("demo");
+        String two = fixture.worker("demo");
         long version = describe(one).version();
         ContainerInstance drained = update("DRAINING", one).containerInstances().getFirst();
         assertThat(drained.containerInstanceArn()).isEqualTo(one);
@@ -85,30 +85,30 @@ class InstanceStateTest {
 
     @Test
     void nothingIsPlacedOnADrainingMachineAndAnAgentThatRegistersAgainChangesNothing() {
-        office.definition("web");
-        String arn = office.worker("demo");
+        fixture.definition("web");
+        String arn = fixture.worker("demo");
         update("DRAINING", arn);
         ecs.registerContainerInstance(
-                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(Office.resources()));
-        office.connect(arn);
+                r -> r.cluster("demo").containerInstanceArn(arn).totalResources(ApiFixture.resources()));
+        fixture.connect(arn);
         assertThat(describe(arn).status()).isEqualTo("DRAINING");
         assertThatThrownBy(() -> ecs.runTask(r -> r.cluster("demo").taskDefinition("web")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("No Container Instances were found in your cluster.");
-        office.worker("demo");
+        fixture.worker("demo");
         var response = ecs.runTask(r -> r.cluster("demo").taskDefinition("web"));
         assertThat(response.tasks().getFirst().containerInstanceArn()).isNotEqualTo(arn);
     }
 
     @Test
     void tasksOfServicesMoveAndTheMachineCanThenBeDeregistered() {
-        office.definition("web");
-        String old = office.worker("demo");
+        fixture.definition("web");
+        String old = fixture.worker("demo");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(2));
         settle();
         assertThat(describe(old).runningTasksCount()).isEqualTo(2);
-        String spare = office.worker("demo");
+        String spare = fixture.worker("demo");
         update("DRAINING", old);
         settle();
         settle();
@@ -116,7 +116,7 @@ class InstanceStateTest {
         assertThat(describe(old).remainingResources().getFirst().integerValue()).isEqualTo(824);
         ecs.listTasks(r -> r.cluster("demo").desiredStatus("STOPPED").containerInstance(old))
                 .taskArns()
-                .forEach(task -> office.report(task, "STOPPED"));
+                .forEach(task -> fixture.report(task, "STOPPED"));
         assertThat(describe(old).remainingResources().getFirst().integerValue()).isEqualTo(1024);
         assertThat(describe(spare).runningTasksCount()).isEqualTo(2);
         assertThat(ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(old))
@@ -126,21 +126,21 @@ class InstanceStateTest {
     }
 
     private void settle() {
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         ecs.listTasks(r -> r.cluster("demo").serviceName("web"))
                 .taskArns()
-                .forEach(task -> office.report(task, "RUNNING"));
-        office.time.advance(Duration.ofSeconds(41));
-        office.submit(new Command.Tick());
-        office.reconcile(WEB);
+                .forEach(task -> fixture.report(task, "RUNNING"));
+        fixture.time.advance(Duration.ofSeconds(41));
+        fixture.submit(new Command.Tick());
+        fixture.reconcile(WEB);
     }
 
     @Test
     void whatCannotBeChangedIsAFailure() {
-        String good = office.worker("demo");
-        String gone = office.worker("demo");
+        String good = fixture.worker("demo");
+        String gone = fixture.worker("demo");
         ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(gone));
-        String unknown = Office.ARN + "container-instance/demo/0123456789abcdef0123456789abcdef";
+        String unknown = ApiFixture.ARN + "container-instance/demo/0123456789abcdef0123456789abcdef";
         var response = update("DRAINING", unknown, gone, good);
         assertThat(response.containerInstances())
                 .extracting(ContainerInstance::containerInstanceArn)
@@ -151,7 +151,7 @@ class InstanceStateTest {
 
     @Test
     void mistakesHaveTheWordsOfEcs() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         for (String status : new String[] {null, "REGISTERING", "INACTIVE", "draining", ""}) {
             refused(
                     InvalidParameterException.class,
@@ -169,47 +169,47 @@ class InstanceStateTest {
         return describe(arn, ContainerInstanceField.CONTAINER_INSTANCE_HEALTH).healthStatus();
     }
 
-    private void feels(String arn, String type, String status) {
-        long now = office.time.nowMillis();
+    private void reportHealth(String arn, String type, String status) {
+        long now = fixture.time.nowMillis();
         var part = new PartHealth(type, status, null, now, now - 60_000);
         var id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
-        office.live.health(id, new MachineHealth(List.of(part), now));
+        fixture.live.health(id, new MachineHealth(List.of(part), now));
     }
 
     @Test
     void healthIsShownToThoseWhoAskForIt() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         assertThat(describe(arn).healthStatus()).isNull();
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INITIALIZING);
-        office.time.advance(Duration.ofMinutes(2));
-        feels(arn, "CONTAINER_RUNTIME", "OK");
+        fixture.time.advance(Duration.ofMinutes(2));
+        reportHealth(arn, "CONTAINER_RUNTIME", "OK");
         ContainerInstanceHealthStatus healthy = health(arn);
         assertThat(healthy.overallStatus()).isEqualTo(InstanceHealthCheckState.OK);
         assertThat(healthy.details())
                 .extracting(InstanceHealthCheckResult::typeAsString)
                 .containsExactly("CONTAINER_RUNTIME", "AGENT_CONNECTIVITY");
         InstanceHealthCheckResult runtime = healthy.details().getFirst();
-        assertThat(runtime.lastUpdated()).isEqualTo(office.time.now());
-        assertThat(runtime.lastStatusChange()).isEqualTo(office.time.now().minusSeconds(60));
+        assertThat(runtime.lastUpdated()).isEqualTo(fixture.time.now());
+        assertThat(runtime.lastStatusChange()).isEqualTo(fixture.time.now().minusSeconds(60));
         InstanceHealthCheckResult agent = healthy.details().getLast();
         assertThat(agent.status()).isEqualTo(InstanceHealthCheckState.OK);
-        assertThat(agent.lastStatusChange()).isEqualTo(office.time.now().minus(Duration.ofMinutes(2)));
+        assertThat(agent.lastStatusChange()).isEqualTo(fixture.time.now().minus(Duration.ofMinutes(2)));
     }
 
     @Test
     void theWorstOfAllPartsIsTheHealthOfTheWhole() {
-        String arn = office.worker("demo");
-        feels(arn, "CONTAINER_RUNTIME", "IMPAIRED");
+        String arn = fixture.worker("demo");
+        reportHealth(arn, "CONTAINER_RUNTIME", "IMPAIRED");
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.IMPAIRED);
-        feels(arn, "ACCELERATED_COMPUTE", "INITIALIZING");
+        reportHealth(arn, "ACCELERATED_COMPUTE", "INITIALIZING");
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INITIALIZING);
-        office.time.advance(Duration.ofMinutes(10));
+        fixture.time.advance(Duration.ofMinutes(10));
         assertThat(health(arn).overallStatus()).isEqualTo(InstanceHealthCheckState.INSUFFICIENT_DATA);
-        feels(arn, "CONTAINER_RUNTIME", "OK");
-        office.disconnect(arn);
+        reportHealth(arn, "CONTAINER_RUNTIME", "OK");
+        fixture.disconnect(arn);
         ContainerInstanceHealthStatus cut = health(arn);
         assertThat(cut.overallStatus()).isEqualTo(InstanceHealthCheckState.IMPAIRED);
         assertThat(cut.details().getLast().statusReason()).contains("disconnected");
-        assertThat(cut.details().getLast().lastStatusChange()).isEqualTo(office.time.now());
+        assertThat(cut.details().getLast().lastStatusChange()).isEqualTo(fixture.time.now());
     }
 }

@@ -28,12 +28,12 @@ import software.amazon.awssdk.services.ecs.model.TaskField;
 class JobsTest {
     private static final String WAIT = "gantry:wait-for-capacity";
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void register() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private static Tag tag(String key, String value) {
@@ -55,13 +55,13 @@ class JobsTest {
     private void place() {
         for (int round = 0; round < 50; round++) {
             Set<TaskId> all = new TreeSet<>();
-            office.log.ecs().jobs().waitingIn("demo").map(Job::id).forEach(all::add);
-            Command next = JobPlanner.next(office.log.ecs(), "demo", all, Set.of(), new Random(round))
+            fixture.log.ecs().jobs().waitingIn("demo").map(Job::id).forEach(all::add);
+            Command next = JobPlanner.next(fixture.log.ecs(), "demo", all, Set.of(), new Random(round))
                     .command();
             if (next == null) {
                 return;
             }
-            office.submit(next);
+            fixture.submit(next);
         }
     }
 
@@ -78,7 +78,7 @@ class JobsTest {
         assertThat(task.desiredStatus()).isEqualTo("RUNNING");
         assertThat(task.containerInstanceArn()).isNull();
         assertThat(task.connectivity()).isNull();
-        assertThat(task.createdAt()).isEqualTo(office.time.now());
+        assertThat(task.createdAt()).isEqualTo(fixture.time.now());
         assertThat(task.group()).isEqualTo("family:web");
         assertThat(task.containers()).hasSize(1);
         assertThat(describe(task.taskArn())).isEqualTo(task);
@@ -92,7 +92,7 @@ class JobsTest {
                 .isEqualTo(1);
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
                 .isInstanceOf(ClusterContainsTasksException.class);
-        String worker = office.worker("demo");
+        String worker = fixture.worker("demo");
         place();
         Task placed = describe(task.taskArn());
         assertThat(placed.lastStatus()).isEqualTo("PENDING");
@@ -102,7 +102,7 @@ class JobsTest {
 
     @Test
     void whatHasRoomIsPlacedAtOnceAndOnlyTheRestWaits() {
-        office.worker("demo");
+        fixture.worker("demo");
         List<Task> tasks = run(10, tag(WAIT, "10m")).tasks();
         assertThat(tasks).hasSize(10);
         assertThat(tasks.stream().filter(task -> task.lastStatus().equals("PENDING")))
@@ -126,7 +126,7 @@ class JobsTest {
 
     @Test
     void tasksThatWaitAreListedByTheirFiltersAndInPages() {
-        office.worker("demo");
+        fixture.worker("demo");
         run(10, tag(WAIT, "10m"));
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web").startedBy("me").tags(tag(WAIT, "10m")));
         assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("me")).taskArns())
@@ -164,8 +164,8 @@ class JobsTest {
     @Test
     void aTaskThatWaitsInVainFailsToStart() {
         String arn = run(1, tag(WAIT, "10m")).tasks().getFirst().taskArn();
-        office.time.advance(Duration.ofMinutes(10));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofMinutes(10));
+        fixture.submit(new Command.Tick());
         Task task = describe(arn);
         assertThat(task.lastStatus()).isEqualTo("STOPPED");
         assertThat(task.stopCodeAsString()).isEqualTo("TaskFailedToStart");
@@ -180,7 +180,7 @@ class JobsTest {
         assertThatThrownBy(() -> run(1, tag("gantry:timeout", "1h")))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("No Container Instances were found in your cluster.");
-        office.worker("demo");
+        fixture.worker("demo");
         RunTaskResponse response = run(10, tag("gantry:timeout", "1h"));
         assertThat(response.tasks()).hasSize(8);
         assertThat(response.failures().getFirst().reason()).isEqualTo("RESOURCE:MEMORY");
@@ -188,10 +188,10 @@ class JobsTest {
 
     @Test
     void aQueueLetsSoManyRunAtOnce() {
-        office.worker("demo");
+        fixture.worker("demo");
         List<Task> tasks = run(3, tag("gantry:queue", "etl:2")).tasks();
         assertThat(tasks).extracting(Task::lastStatus).containsExactly("PENDING", "PENDING", "PROVISIONING");
-        office.report(tasks.getFirst().taskArn(), "STOPPED");
+        fixture.report(tasks.getFirst().taskArn(), "STOPPED");
         place();
         assertThat(describe(tasks.get(2).taskArn()).lastStatus()).isEqualTo("PENDING");
     }
@@ -208,7 +208,7 @@ class JobsTest {
 
     @Test
     void theTagsAreOnlyForRunTask() {
-        String worker = office.worker("demo");
+        String worker = fixture.worker("demo");
         assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
                         .serviceName("s")
                         .taskDefinition("web")

@@ -17,12 +17,12 @@ import software.amazon.awssdk.services.ecs.model.ListTasksResponse;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 class ListTasksTest {
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
 
     /** The answer as it is written, which has to be what its model makes. */
     private ListTasksResponse listed(ListTasksRequest request) {
         var caller = new Caller(Identity.ANONYMOUS, Map.<String, String>of()::get);
-        var answer = new ListTasks(EcsRequest.reading(office.context, caller), request);
+        var answer = new ListTasks(EcsRequest.reading(fixture.context, caller), request);
         byte[] written = new HttpReply(200, "", Map.of(), answer.json()).body();
         assertThat(new String(written, UTF_8)).isEqualTo(new String(JsonForm.of(answer.model()), UTF_8));
         return answer.model();
@@ -30,9 +30,9 @@ class ListTasksTest {
 
     @Test
     void pagesTogetherAreAllTasksInTheOrderOfTheirIds() {
-        office.definition("web");
-        office.worker("demo");
-        List<String> arns = office
+        fixture.definition("web");
+        fixture.worker("demo");
+        List<String> arns = fixture
                 .ecs
                 .runTask(r -> r.cluster("demo").taskDefinition("web").count(5))
                 .tasks()
@@ -42,9 +42,9 @@ class ListTasksTest {
                 .toList();
         String asked = arns.get(1);
         String gone = arns.get(3);
-        office.ecs.stopTask(r -> r.cluster("demo").task(asked));
-        office.ecs.stopTask(r -> r.cluster("demo").task(gone));
-        office.report(gone, "STOPPED");
+        fixture.ecs.stopTask(r -> r.cluster("demo").task(asked));
+        fixture.ecs.stopTask(r -> r.cluster("demo").task(gone));
+        fixture.report(gone, "STOPPED");
         assertThat(listed(ListTasksRequest.builder().cluster("demo").build()).taskArns())
                 .containsExactly(arns.getFirst(), arns.get(2), arns.get(4));
 

@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 class ListingsTest {
 
     /** The requests that ask for a first page. */
-    static Stream<Chapter> listings() {
-        return Story.chapters().stream()
+    static Stream<RecordedCall> listings() {
+        return RequestCorpus.recordings().stream()
                 .filter(each -> each.call().request().has("maxResults"))
                 .filter(each -> !each.call().request().has("nextToken"))
                 .filter(each -> each.answer().contains("\"nextToken\""));
@@ -30,9 +30,9 @@ class ListingsTest {
     @Test
     void thereIsOneForEachOperationWithPages() {
         Stream<String> paged =
-                new TreeSet<>(new Office().api.api().operations()).stream().filter(ListingsTest::hasPages);
+                new TreeSet<>(new ApiFixture().api.api().operations()).stream().filter(ListingsTest::hasPages);
 
-        assertThat(listings().map(Chapter::operation).collect(Collectors.toSet()))
+        assertThat(listings().map(RecordedCall::operation).collect(Collectors.toSet()))
                 .containsAll(paged.toList());
     }
 
@@ -40,15 +40,15 @@ class ListingsTest {
         return MemberPath.request(operation).members().containsKey("nextToken");
     }
 
-    private static JsonNode answer(Office office, Call call) {
-        HttpReply reply = Story.send(office, call);
-        assertThat(reply.status()).as("%s: %s", call, Story.text(reply)).isEqualTo(200);
-        return Story.JSON.readTree(Story.text(reply));
+    private static JsonNode answer(ApiFixture fixture, Call call) {
+        HttpReply reply = RequestCorpus.send(fixture, call);
+        assertThat(reply.status()).as("%s: %s", call, RequestCorpus.text(reply)).isEqualTo(200);
+        return RequestCorpus.JSON.readTree(RequestCorpus.text(reply));
     }
 
     private static Call with(Call call, String member, Object value) {
         ObjectNode request = call.request().deepCopy();
-        request.set(member, Story.JSON.valueToTree(value));
+        request.set(member, RequestCorpus.JSON.valueToTree(value));
         return new Call(call.operation(), request);
     }
 
@@ -62,19 +62,19 @@ class ListingsTest {
 
     @ParameterizedTest
     @MethodSource("listings")
-    void thePagesTogetherAreTheWhole(Chapter chapter) {
-        Office office = chapter.office();
-        ObjectNode all = chapter.call().request().deepCopy();
+    void thePagesTogetherAreTheWhole(RecordedCall recording) {
+        ApiFixture fixture = recording.fixture();
+        ObjectNode all = recording.call().request().deepCopy();
         all.remove("maxResults");
-        List<JsonNode> whole = listed(office, new Call(chapter.operation(), all));
+        List<JsonNode> whole = listed(fixture, new Call(recording.operation(), all));
         assertThat(whole).hasSizeGreaterThan(1);
-        assertThat(listed(office, with(chapter.call(), "maxResults", 1))).isEqualTo(whole);
+        assertThat(listed(fixture, with(recording.call(), "maxResults", 1))).isEqualTo(whole);
     }
 
-    private static List<JsonNode> listed(Office office, Call first) {
+    private static List<JsonNode> listed(ApiFixture fixture, Call first) {
         var rows = new ArrayList<JsonNode>();
         for (Call next = first; ; ) {
-            JsonNode answer = answer(office, next);
+            JsonNode answer = answer(fixture, next);
             rows.addAll(rows(answer));
             String token = answer.path("nextToken").asString("");
             if (token.isEmpty()) {
@@ -87,12 +87,15 @@ class ListingsTest {
 
     @ParameterizedTest
     @MethodSource("listings")
-    void tokensAreGoodForNothingElse(Chapter chapter) {
-        String token = Story.JSON.readTree(chapter.answer()).path("nextToken").asString();
-        refused(chapter, with(chapter.call(), "nextToken", "made-up"));
-        refused(chapter, with(chapter.call(), "nextToken", token.substring(1)));
-        Chapter other = listings()
-                .filter(each -> !each.operation().equals(chapter.operation()))
+    void tokensAreGoodForNothingElse(RecordedCall recording) {
+        String token = RequestCorpus.JSON
+                .readTree(recording.answer())
+                .path("nextToken")
+                .asString();
+        refused(recording, with(recording.call(), "nextToken", "made-up"));
+        refused(recording, with(recording.call(), "nextToken", token.substring(1)));
+        RecordedCall other = listings()
+                .filter(each -> !each.operation().equals(recording.operation()))
                 .findFirst()
                 .orElseThrow();
         refused(other, with(other.call(), "nextToken", token));
@@ -100,15 +103,15 @@ class ListingsTest {
 
     @ParameterizedTest
     @MethodSource("listings")
-    void pagesHaveASizeWithinLimits(Chapter chapter) {
-        refused(chapter, with(chapter.call(), "maxResults", 0));
-        refused(chapter, with(chapter.call(), "maxResults", -1));
-        refused(chapter, with(chapter.call(), "maxResults", 101));
+    void pagesHaveASizeWithinLimits(RecordedCall recording) {
+        refused(recording, with(recording.call(), "maxResults", 0));
+        refused(recording, with(recording.call(), "maxResults", -1));
+        refused(recording, with(recording.call(), "maxResults", 101));
     }
 
-    private static void refused(Chapter chapter, Call call) {
-        HttpReply reply = Story.send(chapter.office(), call);
+    private static void refused(RecordedCall recording, Call call) {
+        HttpReply reply = RequestCorpus.send(recording.fixture(), call);
         assertThat(reply.status()).as(call.toString()).isEqualTo(400);
-        assertThat(Story.text(reply)).contains("InvalidParameterException");
+        assertThat(RequestCorpus.text(reply)).contains("InvalidParameterException");
     }
 }

@@ -42,13 +42,13 @@ import software.amazon.awssdk.services.ecs.model.UpdateDaemonRequest;
 /** Managed daemons as clients see them. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ManagedDaemonsTest {
-    private static final String FARGATE = Office.ARN + "capacity-provider/FARGATE";
-    private static final String CLUSTER = Office.ARN + "cluster/demo";
-    private static final String AGENT = Office.ARN + "daemon/demo/agent";
-    private static final String MISSING = Office.ARN + "daemon/demo/missing";
+    private static final String FARGATE = ApiFixture.ARN + "capacity-provider/FARGATE";
+    private static final String CLUSTER = ApiFixture.ARN + "cluster/demo";
+    private static final String AGENT = ApiFixture.ARN + "daemon/demo/agent";
+    private static final String MISSING = ApiFixture.ARN + "daemon/demo/missing";
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
     private String definition = "";
 
     @BeforeEach
@@ -93,19 +93,19 @@ class ManagedDaemonsTest {
     private void run() {
         ServiceKey key = ServiceKey.ofDaemon("demo", "agent");
         for (int i = 0; i < 30; i++) {
-            ManagedDaemon daemon = office.log.ecs().managed().daemons().get(key);
-            Command step = daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
+            ManagedDaemon daemon = fixture.log.ecs().managed().daemons().get(key);
+            Command step = daemon == null ? null : ManagedPlan.next(fixture.log.ecs(), daemon, fixture.ids);
             if (step != null) {
-                office.submit(step);
+                fixture.submit(step);
             }
-            office.log
+            fixture.log
                     .ecs()
                     .aliveOf(key)
                     .toList()
-                    .forEach(task -> office.report(
-                            Office.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
-            office.time.advance(Duration.ofSeconds(3));
-            office.submit(new Command.Tick());
+                    .forEach(task -> fixture.report(
+                            ApiFixture.ARN + "task/demo/" + task.id(), task.wanted() ? "RUNNING" : "STOPPED"));
+            fixture.time.advance(Duration.ofSeconds(3));
+            fixture.submit(new Command.Tick());
         }
     }
 
@@ -121,13 +121,13 @@ class ManagedDaemonsTest {
 
     @Test
     void aDaemonRunsOnEachMachine() {
-        office.worker("demo");
-        office.worker("demo");
+        fixture.worker("demo");
+        fixture.worker("demo");
         CreateDaemonResponse created = create(_ -> {});
         assertThat(created.daemonArn()).isEqualTo(AGENT);
         assertThat(created.status()).isEqualTo(DaemonStatus.ACTIVE);
         assertThat(created.createdAt()).isNotNull();
-        assertThat(created.deploymentArn()).startsWith(Office.ARN + "daemon-deployment/demo/agent/");
+        assertThat(created.deploymentArn()).startsWith(ApiFixture.ARN + "daemon-deployment/demo/agent/");
         assertThat(deployment(created.deploymentArn()).status()).isEqualTo(DaemonDeploymentStatus.PENDING);
         run();
         DaemonDetail daemon = describe();
@@ -156,7 +156,7 @@ class ManagedDaemonsTest {
 
     @Test
     void itsTasksAreTasksButItIsNoService() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(r -> r.tags(Tag.builder().key("team").value("a").build())
                 .propagateTags(DaemonPropagateTags.DAEMON)
                 .enableECSManagedTags(true)
@@ -200,11 +200,11 @@ class ManagedDaemonsTest {
 
     @Test
     void aRevisionIsWhatTheDaemonWasWhenItsDeploymentBegan() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(r -> r.propagateTags("DAEMON").enableECSManagedTags(true));
         run();
         String before = describe().currentRevisions().getFirst().arn();
-        assertThat(before).startsWith(Office.ARN + "daemon-revision/demo/agent/");
+        assertThat(before).startsWith(ApiFixture.ARN + "daemon-revision/demo/agent/");
         definition = register();
         update(_ -> {});
         run();
@@ -249,7 +249,7 @@ class ManagedDaemonsTest {
     @Test
     void whatCannotBeIsRefused() {
         refused(InvalidParameterException.class, "daemon name", r -> r.daemonName("a:b"));
-        refused(ClusterNotFoundException.class, "Cluster", r -> r.clusterArn(Office.ARN + "cluster/none"));
+        refused(ClusterNotFoundException.class, "Cluster", r -> r.clusterArn(ApiFixture.ARN + "cluster/none"));
         refused(ClientException.class, "not found", r -> r.daemonTaskDefinitionArn("agent:7"));
         refused(InvalidParameterException.class, "'none' was not found", r -> r.capacityProviderArns("none"));
         refused(
@@ -279,7 +279,7 @@ class ManagedDaemonsTest {
 
     @Test
     void fargateDoesNotMixWithOtherProviders() {
-        office.submit(new ClusterCommand.CreateCapacityProvider(
+        fixture.submit(new ClusterCommand.CreateCapacityProvider(
                 software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
                         .name("pool")
                         .build()));
@@ -289,7 +289,7 @@ class ManagedDaemonsTest {
                 InvalidParameterException.class,
                 "both Fargate and other kinds",
                 r -> r.capacityProviderArns("FARGATE", "pool"));
-        office.worker("demo", "gantry.capacity-provider=pool");
+        fixture.worker("demo", "gantry.capacity-provider=pool");
         create(r -> r.capacityProviderArns("pool"));
         run();
         assertThat(ecs.listTasks(r -> r.cluster("demo").daemonName("agent")).taskArns())
@@ -308,15 +308,15 @@ class ManagedDaemonsTest {
         assertThatThrownBy(() -> update(r -> r.daemonArn(MISSING))).isInstanceOf(DaemonNotFoundException.class);
         assertThatThrownBy(() -> ecs.listDaemonDeployments(r -> r.daemonArn(MISSING)))
                 .isInstanceOf(InvalidParameterException.class);
-        assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(Office.ARN + "daemon/none/agent")))
+        assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(ApiFixture.ARN + "daemon/none/agent")))
                 .isInstanceOf(ClusterNotFoundException.class);
-        assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(Office.ARN + "cluster/demo")))
+        assertThatThrownBy(() -> ecs.describeDaemon(r -> r.daemonArn(ApiFixture.ARN + "cluster/demo")))
                 .isInstanceOf(InvalidParameterException.class);
     }
 
     @Test
     void aDaemonThatIsDeletedIsDescribedUntilItsTasksHaveStopped() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(_ -> {});
         run();
         assertThatThrownBy(() -> ecs.deleteCluster(r -> r.cluster("demo")))
@@ -354,7 +354,7 @@ class ManagedDaemonsTest {
 
     @Test
     void daemonsAreListedInPages() {
-        office.withCluster("second");
+        fixture.withCluster("second");
         for (String name : List.of("c", "a", "b", "d", "e")) {
             create(r -> r.daemonName(name));
         }
@@ -375,7 +375,7 @@ class ManagedDaemonsTest {
         assertThatThrownBy(() -> ecs.listDaemons(r -> r.clusterArn(CLUSTER).nextToken(first)))
                 .isInstanceOf(InvalidParameterException.class);
         assertThatThrownBy(() -> ecs.listDaemons(r -> r.maxResults(101))).isInstanceOf(InvalidParameterException.class);
-        assertThat(ecs.listDaemons(r -> r.clusterArn(Office.ARN + "cluster/second"))
+        assertThat(ecs.listDaemons(r -> r.clusterArn(ApiFixture.ARN + "cluster/second"))
                         .daemonSummariesList())
                 .isEmpty();
         assertThat(ecs.listDaemons(r -> r.capacityProviderArns(FARGATE)).daemonSummariesList())
@@ -389,11 +389,11 @@ class ManagedDaemonsTest {
 
     @Test
     void deploymentsAreListedNewestFirst() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(_ -> {});
-        Instant begun = Instant.ofEpochMilli(office.time.nowMillis());
+        Instant begun = Instant.ofEpochMilli(fixture.time.nowMillis());
         for (int i = 0; i < 3; i++) {
-            office.time.advance(Duration.ofSeconds(1));
+            fixture.time.advance(Duration.ofSeconds(1));
             update(_ -> {});
         }
         var all = ecs.listDaemonDeployments(r -> r.daemonArn(AGENT)).daemonDeployments();

@@ -22,7 +22,7 @@ class OrdinaryDefinitionsTest {
         String json =
                 "{'family':'f',%s'containerDefinitions':[{%s'name':'c','image':'111122223333.dkr.ecr.eu-west-1.amazonaws.com/app:1','memory':256}]}"
                         .formatted(task, container);
-        HttpReply reply = new Office()
+        HttpReply reply = new ApiFixture()
                 .send("RegisterTaskDefinition", json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         assertThat(reply.status())
                 .as(new String(reply.body(), StandardCharsets.UTF_8))
@@ -104,7 +104,7 @@ class OrdinaryDefinitionsTest {
                         PortMapping.builder().containerPort(53).protocol(given).build())
                 .build();
         var registered =
-                new Office().ecs.registerTaskDefinition(r -> r.family("f").containerDefinitions(container));
+                new ApiFixture().ecs.registerTaskDefinition(r -> r.family("f").containerDefinitions(container));
         assertThat(registered
                         .taskDefinition()
                         .containerDefinitions()

@@ -22,13 +22,13 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 class OverridesTest {
     private static final String WRONG = "Invalid setting for container 'main'. ";
 
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
 
     interface Change extends Consumer<TaskOverride.Builder> {}
 
     @BeforeEach
     void register() {
-        office.ecs.registerTaskDefinition(r -> r.family("web")
+        fixture.ecs.registerTaskDefinition(r -> r.family("web")
                 .cpu("256")
                 .memory("512")
                 .containerDefinitions(
@@ -43,7 +43,7 @@ class OverridesTest {
     private RunTaskResponse run(Change change) {
         TaskOverride.Builder overrides = TaskOverride.builder();
         change.accept(overrides);
-        return office.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").overrides(overrides.build()));
+        return fixture.ecs.runTask(r -> r.cluster("demo").taskDefinition("web").overrides(overrides.build()));
     }
 
     private static Arguments bad(String message, Change change) {
@@ -99,7 +99,7 @@ class OverridesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource
     void refused(String message, Change change) {
-        office.worker("demo");
+        fixture.worker("demo");
         assertThatThrownBy(() -> run(change))
                 .isInstanceOfSatisfying(
                         InvalidParameterException.class,
@@ -109,7 +109,7 @@ class OverridesTest {
 
     @Test
     void overridesAreDescribedAsGiven() {
-        office.worker("demo", "gantry.capability.env-files.local");
+        fixture.worker("demo", "gantry.capability.env-files.local");
         ContainerOverride main = ContainerOverride.builder()
                 .name("main")
                 .command("sleep", "1")
@@ -138,7 +138,7 @@ class OverridesTest {
 
     @Test
     void whatTerraformSendsForNothingChangesNothing() {
-        office.worker("demo");
+        fixture.worker("demo");
         RunTaskResponse response = run(o -> o.cpu("")
                 .memory("")
                 .taskRoleArn("")
@@ -154,11 +154,11 @@ class OverridesTest {
 
     @Test
     void whatAnOverrideNeedsIsAskedOfTheMachine() {
-        office.worker("demo");
+        fixture.worker("demo");
         Change local = o -> o.containerOverrides(
                 c -> c.name("main").environmentFiles(e -> e.type("s3").value("/etc/a")));
         assertThat(run(local).failures()).extracting(f -> f.reason()).containsExactly("ATTRIBUTE");
-        office.worker("demo", "gantry.capability.env-files.local");
+        fixture.worker("demo", "gantry.capability.env-files.local");
         assertThat(run(local).tasks()).hasSize(1);
     }
 }

@@ -19,12 +19,12 @@ import software.amazon.awssdk.services.ecs.model.Task;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class PlacementTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void register() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private static PlacementConstraint member(String expression) {
@@ -34,19 +34,19 @@ class PlacementTest {
                 .build();
     }
 
-    private RegisterTaskDefinitionRequest picky(String type, @Nullable String expression) {
+    private RegisterTaskDefinitionRequest constrainedDefinition(String type, @Nullable String expression) {
         return RegisterTaskDefinitionRequest.builder()
                 .family("picky")
                 .placementConstraints(p -> p.type(type).expression(expression))
-                .containerDefinitions(Office.container("main").build())
+                .containerDefinitions(ApiFixture.container("main").build())
                 .build();
     }
 
     @Test
     void listsAreFilteredAndPaged() {
-        String a = office.worker("demo", "zone=a");
-        String b = office.worker("demo", "zone=b");
-        String c = office.worker("demo", "zone=c");
+        String a = fixture.worker("demo", "zone=a");
+        String b = fixture.worker("demo", "zone=b");
+        String c = fixture.worker("demo", "zone=c");
         assertThat(filtered("attribute:zone in [a, c]")).containsExactlyInAnyOrder(a, c);
         assertThat(filtered("attribute:zone != a and agentConnected == true")).containsExactlyInAnyOrder(b, c);
         ecs.startTask(r -> r.cluster("demo").taskDefinition("web").containerInstances(b));
@@ -73,26 +73,26 @@ class PlacementTest {
 
     @Test
     void aDefinitionsConstraintsAreCheckedAndDescribed() {
-        var constraints = ecs.registerTaskDefinition(picky("memberOf", "attribute:disk == ssd"))
+        var constraints = ecs.registerTaskDefinition(constrainedDefinition("memberOf", "attribute:disk == ssd"))
                 .taskDefinition()
                 .placementConstraints();
         assertThat(constraints).hasSize(1);
         assertThat(constraints.getFirst().expression()).isEqualTo("attribute:disk == ssd");
-        assertThatThrownBy(() -> ecs.registerTaskDefinition(picky("memberOf", "disk == ssd")))
+        assertThatThrownBy(() -> ecs.registerTaskDefinition(constrainedDefinition("memberOf", "disk == ssd")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("Invalid expression");
-        assertThatThrownBy(() -> ecs.registerTaskDefinition(picky("memberOf", "")))
+        assertThatThrownBy(() -> ecs.registerTaskDefinition(constrainedDefinition("memberOf", "")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("can not be blank");
-        assertThatThrownBy(() -> ecs.registerTaskDefinition(picky("distinctInstance", null)))
+        assertThatThrownBy(() -> ecs.registerTaskDefinition(constrainedDefinition("distinctInstance", null)))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("constraint.type 'distinctInstance' is not supported.");
     }
 
     @Test
     void constraintsOfDefinitionAndRequestTogetherAreAtMostTen() {
-        ecs.registerTaskDefinition(picky("memberOf", "attribute:disk == ssd"));
-        office.worker("demo", "disk=ssd");
+        ecs.registerTaskDefinition(constrainedDefinition("memberOf", "attribute:disk == ssd"));
+        fixture.worker("demo", "disk=ssd");
         var ten = Collections.nCopies(10, member("agentConnected == true"));
         assertThatThrownBy(() -> ecs.runTask(
                         r -> r.cluster("demo").taskDefinition("picky").placementConstraints(ten)))
@@ -105,8 +105,8 @@ class PlacementTest {
 
     @Test
     void aServiceKeepsToItsConstraintsAndSaysWhyItCannotStart() {
-        String ssd = office.worker("demo", "disk=ssd");
-        String hdd = office.worker("demo", "disk=hdd");
+        String ssd = fixture.worker("demo", "disk=ssd");
+        String hdd = fixture.worker("demo", "disk=hdd");
         ecs.createService(r -> r.cluster("demo")
                 .serviceName("db")
                 .taskDefinition("web")
@@ -114,7 +114,7 @@ class PlacementTest {
                 .placementConstraints(
                         member("attribute:disk == ssd"),
                         PlacementConstraint.builder().type("distinctInstance").build()));
-        office.reconcile(new ServiceKey("demo", "db"));
+        fixture.reconcile(new ServiceKey("demo", "db"));
         var arns = ecs.listTasks(r -> r.cluster("demo").serviceName("db")).taskArns();
         assertThat(ecs.describeTasks(r -> r.cluster("demo").tasks(arns)).tasks())
                 .extracting(Task::containerInstanceArn)
@@ -133,11 +133,11 @@ class PlacementTest {
 
     @Test
     void runTaskTellsForEachMachineWhyNot() {
-        office.worker("demo", "disk=ssd");
-        office.disconnect(office.worker("demo", "disk=ssd"));
-        office.worker("demo", "disk=hdd");
+        fixture.worker("demo", "disk=ssd");
+        fixture.disconnect(fixture.worker("demo", "disk=ssd"));
+        fixture.worker("demo", "disk=hdd");
         ecs.registerTaskDefinition(r -> r.family("large")
-                .containerDefinitions(Office.container("main").memory(600).build()));
+                .containerDefinitions(ApiFixture.container("main").memory(600).build()));
         var response = ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("large")
                 .count(2)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.services.ecs.core.Audit;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
@@ -36,10 +36,10 @@ import software.amazon.awssdk.services.sts.StsClient;
 class RegionsAndAccountsTest {
     private static final String OTHER = "999988887777";
 
-    private final Office office = new Office();
+    private final ApiFixture fixture = new ApiFixture();
     private final List<Place> places = List.of(
-            new Place("us-east-1", Office.ACCOUNT, "AKIA"),
-            new Place("eu-west-1", Office.ACCOUNT, "AKIA"),
+            new Place("us-east-1", ApiFixture.ACCOUNT, "AKIA"),
+            new Place("eu-west-1", ApiFixture.ACCOUNT, "AKIA"),
             new Place("us-east-1", OTHER, OTHER),
             new Place("eu-west-1", OTHER, OTHER));
 
@@ -53,7 +53,7 @@ class RegionsAndAccountsTest {
         Place(String region, String account, String key) {
             this.namespace = new AccountRegion(region, account);
             this.key = key;
-            this.ecs = office.client(EcsClient.builder(), region, key);
+            this.ecs = fixture.client(EcsClient.builder(), region, key);
         }
 
         private String arn(String what) {
@@ -61,7 +61,7 @@ class RegionsAndAccountsTest {
         }
 
         private ClusterState state() {
-            return office.log.ecs().in(namespace);
+            return fixture.log.ecs().in(namespace);
         }
 
         void fill() {
@@ -71,12 +71,12 @@ class RegionsAndAccountsTest {
                     ecs.createCluster(r -> r.clusterName("demo").tags(tag))
                             .cluster()
                             .clusterArn());
-            String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources()))
+            String worker = ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(ApiFixture.resources()))
                     .containerInstance()
                     .containerInstanceArn();
             arns.put("worker", worker);
             var id = WorkerId.parse(worker.substring(worker.lastIndexOf('/') + 1));
-            office.log
+            fixture.log
                     .within(namespace)
                     .submit(new ConnectWorker(id, "n1", new AgentVersion("1", "2", "3")))
                     .join();
@@ -101,7 +101,7 @@ class RegionsAndAccountsTest {
             return ecs.registerTaskDefinition(RegisterTaskDefinitionRequest.builder()
                             .family("app")
                             .containerDefinitions(
-                                    Office.container("main").cpu(100).build())
+                                    ApiFixture.container("main").cpu(100).build())
                             .build())
                     .taskDefinition()
                     .taskDefinitionArn();
@@ -172,7 +172,7 @@ class RegionsAndAccountsTest {
             assertThat(place.ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
                     .containsExactly(place.arn("worker"));
         }
-        Audit.check(office.log.ecs());
+        StateInvariants.check(fixture.log.ecs());
     }
 
     @Test
@@ -276,7 +276,7 @@ class RegionsAndAccountsTest {
     @Test
     void stsTellsTheAccountOfTheKey() {
         for (Place place : places) {
-            StsClient sts = office.client(StsClient.builder(), "us-east-1", place.key);
+            StsClient sts = fixture.client(StsClient.builder(), "us-east-1", place.key);
             assertThat(sts.getCallerIdentity().account()).isEqualTo(place.namespace.account());
             assertThat(sts.getCallerIdentity().arn()).contains(place.namespace.account());
         }
@@ -284,9 +284,9 @@ class RegionsAndAccountsTest {
 
     @Test
     void lookingLeavesNothingBehind() {
-        EcsClient tokyo = office.client(EcsClient.builder(), "ap-northeast-1", "AKIA");
+        EcsClient tokyo = fixture.client(EcsClient.builder(), "ap-northeast-1", "AKIA");
         assertThat(tokyo.listClusters().clusterArns()).isEmpty();
         assertThatThrownBy(() -> tokyo.deleteCluster(r -> r.cluster("none"))).hasMessageContaining("Cluster not found");
-        assertThat(office.log.state().regions().size()).isZero();
+        assertThat(fixture.log.state().regions().size()).isZero();
     }
 }

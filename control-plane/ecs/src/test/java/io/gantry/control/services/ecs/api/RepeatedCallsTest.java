@@ -17,10 +17,10 @@ class RepeatedCallsTest {
               [{"name": "main", "image": "busybox:local", "memory": 64}]}
             """;
 
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
 
     private HttpReply send(String operation, String id, int attempt, String json) {
-        return office.send(
+        return fixture.send(
                 operation,
                 json.getBytes(StandardCharsets.UTF_8),
                 Map.of("amz-sdk-invocation-id", id, "amz-sdk-request", "attempt=" + attempt + "; max=3"));
@@ -40,7 +40,7 @@ class RepeatedCallsTest {
     }
 
     private int revisions(String family) {
-        return office.log.ecs().revisionsOf(family).size();
+        return fixture.log.ecs().revisionsOf(family).size();
     }
 
     @Test
@@ -51,18 +51,19 @@ class RepeatedCallsTest {
 
     @Test
     void tasksAreRunOnceAlsoWhereThereIsRoomForNoMore() {
-        office.worker("demo");
-        office.ecs.registerTaskDefinition(r -> r.family("big")
-                .containerDefinitions(Office.container("main").memory(900).build()));
+        fixture.worker("demo");
+        fixture.ecs.registerTaskDefinition(r -> r.family("big")
+                .containerDefinitions(ApiFixture.container("main").memory(900).build()));
         String answer = twice("RunTask", "{\"cluster\": \"demo\", \"taskDefinition\": \"big\"}");
-        assertThat(office.log.ecs().tasks().size()).isEqualTo(1);
-        String task = office.log.ecs().tasks().values().toList().getFirst().id().toString();
+        assertThat(fixture.log.ecs().tasks().size()).isEqualTo(1);
+        String task =
+                fixture.log.ecs().tasks().values().toList().getFirst().id().toString();
         assertThat(answer).contains(task).contains("\"failures\":[]");
     }
 
     @Test
     void aServiceIsCreatedOnceAndDeletedOnce() {
-        office.definition("web");
+        fixture.definition("web");
         String service = "{\"cluster\": \"demo\", \"%s\": \"web\"%s}";
         assertThat(twice(
                         "CreateService",
@@ -73,8 +74,8 @@ class RepeatedCallsTest {
 
     @Test
     void anUpdateDeploysOnce() {
-        office.definition("web");
-        office.ecs.createService(
+        fixture.definition("web");
+        fixture.ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(1));
         String update = "{\"cluster\": \"demo\", \"service\": \"web\", \"forceNewDeployment\": true}";
         send("UpdateService", "one", 1, update);
@@ -86,7 +87,7 @@ class RepeatedCallsTest {
     }
 
     private long primary() {
-        return office.log
+        return fixture.log
                 .ecs()
                 .services()
                 .values()
@@ -98,16 +99,16 @@ class RepeatedCallsTest {
 
     @Test
     void aRetriedDeletionOfADaemonSucceeds() {
-        office.ecs.createCluster(r -> r.capacityProviders("FARGATE"));
+        fixture.ecs.createCluster(r -> r.capacityProviders("FARGATE"));
         twice("RegisterDaemonTaskDefinition", FAMILY.formatted("agent"));
-        String arn = office.ecs
+        String arn = fixture.ecs
                 .createDaemon(r ->
                         r.daemonName("agent").daemonTaskDefinitionArn("agent").capacityProviderArns("FARGATE"))
                 .daemonArn();
 
         assertThat(twice("DeleteDaemon", "{\"daemonArn\": \"%s\"}".formatted(arn)))
                 .contains(arn);
-        assertThat(office.log.ecs().managed().daemons().size()).isZero();
+        assertThat(fixture.log.ecs().managed().daemons().size()).isZero();
     }
 
     @Test
@@ -117,7 +118,7 @@ class RepeatedCallsTest {
                   {"name": "CPU", "type": "INTEGER", "integerValue": 1024},
                   {"name": "MEMORY", "type": "INTEGER", "integerValue": 1024}]}
                 """);
-        assertThat(office.log.ecs().workers().size()).isEqualTo(1);
+        assertThat(fixture.log.ecs().workers().size()).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -148,14 +149,14 @@ class RepeatedCallsTest {
 
     @Test
     void readsAreStaleOnlyIfTheClientSaysSo() {
-        office.log.setAvailable(false);
+        fixture.log.setAvailable(false);
         byte[] nothing = "{}".getBytes(StandardCharsets.UTF_8);
         Map<String, String> stale = Map.of("x-gantry-consistency", "stale");
-        assertThat(office.send("ListClusters", nothing).status()).isEqualTo(503);
-        HttpReply read = office.send("ListClusters", nothing, stale);
+        assertThat(fixture.send("ListClusters", nothing).status()).isEqualTo(503);
+        HttpReply read = fixture.send("ListClusters", nothing, stale);
         assertThat(read.status()).isEqualTo(200);
         assertThat(text(read)).contains("cluster/demo");
         byte[] cluster = "{\"clusterName\": \"x\"}".getBytes(StandardCharsets.UTF_8);
-        assertThat(office.send("CreateCluster", cluster, stale).status()).isEqualTo(503);
+        assertThat(fixture.send("CreateCluster", cluster, stale).status()).isEqualTo(503);
     }
 }

@@ -21,13 +21,13 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class ResourceTagsTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
-    private static final String CLUSTER = Office.ARN + "cluster/demo";
-    private static final String SERVICE = Office.ARN + "service/demo/web";
+    private static final String CLUSTER = ApiFixture.ARN + "cluster/demo";
+    private static final String SERVICE = ApiFixture.ARN + "service/demo/web";
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
-    private final String worker = office.worker("demo", "gantry.capability.lease");
-    private final String definition = office.definition("web");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
+    private final String worker = fixture.worker("demo", "gantry.capability.lease");
+    private final String definition = fixture.definition("web");
 
     private static Tag tag(String key, String value) {
         return Tag.builder().key(key).value(value).build();
@@ -57,7 +57,7 @@ class ResourceTagsTest {
         service();
         ecs.createCapacityProvider(r -> r.name("pool"));
         for (String arn :
-                List.of(CLUSTER, SERVICE, task(), definition, worker, Office.ARN + "capacity-provider/pool")) {
+                List.of(CLUSTER, SERVICE, task(), definition, worker, ApiFixture.ARN + "capacity-provider/pool")) {
             List<Tag> before = tags(arn);
             ecs.tagResource(r -> r.resourceArn(arn).tags(tag("team", "a"), tag("k", "1")));
             ecs.tagResource(r -> r.resourceArn(arn).tags(tag("k", "2")));
@@ -99,7 +99,7 @@ class ResourceTagsTest {
                 .taskDefinition("web")
                 .desiredCount(1)
                 .enableECSManagedTags(true));
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         String task = ecs.listTasks(r -> r.cluster("demo")).taskArns().getFirst();
         assertThat(tags(task)).hasSize(2);
         ecs.tagResource(r -> r.resourceArn(task).tags(numbered(50)));
@@ -133,24 +133,24 @@ class ResourceTagsTest {
                 "container-instance/demo/0123456789abcdef0123456789abcdef",
                 "capacity-provider/ghost")) {
             assertThatThrownBy(() -> ecs.tagResource(
-                            r -> r.resourceArn(Office.ARN + name).tags(tag("k", "v"))))
+                            r -> r.resourceArn(ApiFixture.ARN + name).tags(tag("k", "v"))))
                     .as(name)
                     .isInstanceOf(ResourceNotFoundException.class);
             assertThatThrownBy(() -> ecs.untagResource(
-                            r -> r.resourceArn(Office.ARN + name).tagKeys("k")))
+                            r -> r.resourceArn(ApiFixture.ARN + name).tagKeys("k")))
                     .isInstanceOf(ResourceNotFoundException.class);
-            assertInvalid("not found", () -> tags(Office.ARN + name));
+            assertInvalid("not found", () -> tags(ApiFixture.ARN + name));
         }
         for (String name : List.of("cluster/ghost", "service/ghost/web")) {
             assertThatThrownBy(() -> ecs.tagResource(
-                            r -> r.resourceArn(Office.ARN + name).tags(tag("k", "v"))))
+                            r -> r.resourceArn(ApiFixture.ARN + name).tags(tag("k", "v"))))
                     .isInstanceOf(ClusterNotFoundException.class);
         }
     }
 
     @Test
     void namesThatAreNoneOrShortOrOfOtherThingsAreRefused() {
-        for (String arn : List.of("nonsense", Office.ARN + "volume/demo/web/1", definition(0))) {
+        for (String arn : List.of("nonsense", ApiFixture.ARN + "volume/demo/web/1", definition(0))) {
             assertInvalid(
                     "The ARN provided is invalid.",
                     () -> ecs.tagResource(r -> r.resourceArn(arn).tags(tag("k", "v"))));
@@ -159,7 +159,7 @@ class ResourceTagsTest {
                 "service/web",
                 "task/0123456789abcdef0123456789abcdef",
                 "container-instance/0123456789abcdef0123456789abcdef")) {
-            String arn = Office.ARN + name;
+            String arn = ApiFixture.ARN + name;
             String words = "Long arn format must be used for tagging operations";
             assertInvalid(words, () -> ecs.untagResource(r -> r.resourceArn(arn).tagKeys("k")));
             assertInvalid(words, () -> tags(arn));
@@ -168,14 +168,14 @@ class ResourceTagsTest {
     }
 
     private static String definition(int revision) {
-        return Office.ARN + "task-definition/web" + (revision == 0 ? "" : ":" + revision);
+        return ApiFixture.ARN + "task-definition/web" + (revision == 0 ? "" : ":" + revision);
     }
 
     @Test
     void whatIsNoLongerActiveKeepsItsTagsAsTheyAre() {
         ecs.tagResource(r -> r.resourceArn(definition).tags(tag("k", "v")));
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:1"));
-        office.definition("web");
+        fixture.definition("web");
         service();
         ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
         ecs.deregisterContainerInstance(
@@ -200,7 +200,7 @@ class ResourceTagsTest {
         assertThat(tags(task)).containsExactly(tag("born", "so"));
         ecs.stopTask(r -> r.cluster("demo").task(task));
         assertThat(tags(task)).isEmpty();
-        office.report(task, "STOPPED");
+        fixture.report(task, "STOPPED");
         assertInvalid(
                 "The specified task is stopped. Specify a running task and try again.",
                 () -> ecs.tagResource(r -> r.resourceArn(task).tags(tag("k", "v"))));
@@ -209,11 +209,11 @@ class ResourceTagsTest {
     @Test
     void newTagsOfAServiceHoldForItsNextTasks() {
         service();
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         ecs.tagResource(r -> r.resourceArn(SERVICE).tags(tag("k", "v"), tag(DisconnectPolicy.TAG, "5m")));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(2));
-        office.reconcile(WEB);
-        var tasks = office.log.ecs().tasksOf(WEB).toList();
+        fixture.reconcile(WEB);
+        var tasks = fixture.log.ecs().tasksOf(WEB).toList();
         assertThat(tasks.getFirst().tags()).isEmpty();
         assertThat(tasks.getLast().tags()).contains(tag("k", "v"));
         assertThat(tasks.getFirst().loss()).isNotNull();
@@ -229,12 +229,12 @@ class ResourceTagsTest {
     void newTagsOfAClusterHoldForTheNextTasksOfItsServices() {
         ecs.tagResource(r -> r.resourceArn(CLUSTER).tags(tag(DisconnectPolicy.TAG, "never")));
         service();
-        office.reconcile(WEB);
-        assertThat(office.log.ecs().tasksOf(WEB).toList().getFirst().loss()).isNull();
+        fixture.reconcile(WEB);
+        assertThat(fixture.log.ecs().tasksOf(WEB).toList().getFirst().loss()).isNull();
         ecs.untagResource(r -> r.resourceArn(CLUSTER).tagKeys(DisconnectPolicy.TAG));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(2));
-        office.reconcile(WEB);
-        assertThat(office.log.ecs().tasksOf(WEB).toList().getLast().loss()).isNotNull();
+        fixture.reconcile(WEB);
+        assertThat(fixture.log.ecs().tasksOf(WEB).toList().getLast().loss()).isNotNull();
     }
 
     private static void assertInvalid(String part, Runnable call) {

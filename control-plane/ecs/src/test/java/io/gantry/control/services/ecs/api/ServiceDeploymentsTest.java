@@ -25,13 +25,13 @@ import software.amazon.awssdk.services.ecs.model.ServiceNotFoundException;
 class ServiceDeploymentsTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void service() {
-        office.definition("web");
-        office.worker("demo");
+        fixture.definition("web");
+        fixture.worker("demo");
         ecs.createService(r -> r.cluster("demo")
                 .serviceName("web")
                 .taskDefinition("web")
@@ -60,23 +60,23 @@ class ServiceDeploymentsTest {
     /** Agents do what they are told, until everything is as it should be. */
     private void settle() {
         for (int round = 0; round < 6; round++) {
-            office.reconcile(WEB);
+            fixture.reconcile(WEB);
             for (String status : List.of("RUNNING", "STOPPED")) {
                 ecs.listTasks(r -> r.cluster("demo").serviceName("web").desiredStatus(status))
                         .taskArns()
-                        .forEach(task -> office.report(task, status));
+                        .forEach(task -> fixture.report(task, status));
             }
             pass(Duration.ofSeconds(41));
         }
     }
 
     private void pass(Duration time) {
-        office.time.advance(time);
-        office.submit(new Command.Tick());
+        fixture.time.advance(time);
+        fixture.submit(new Command.Tick());
     }
 
     private String update() {
-        office.definition("web");
+        fixture.definition("web");
         ecs.updateService(r -> r.cluster("demo").service("web").taskDefinition("web"));
         return describe().currentServiceDeployment();
     }
@@ -85,10 +85,10 @@ class ServiceDeploymentsTest {
     void aServiceNamesTheDeploymentThatIsUnderWayAndItsRevisions() {
         Service begun = describe();
         String arn = begun.currentServiceDeployment();
-        assertThat(arn).matches(Office.ARN + "service-deployment/demo/web/[A-Za-z0-9_-]{21}");
+        assertThat(arn).matches(ApiFixture.ARN + "service-deployment/demo/web/[A-Za-z0-9_-]{21}");
         String number = begun.deployments().getFirst().id().substring("ecs-svc/".length());
         var revision = begun.currentServiceRevisions().getFirst();
-        assertThat(revision.arn()).isEqualTo(Office.ARN + "service-revision/demo/web/" + number);
+        assertThat(revision.arn()).isEqualTo(ApiFixture.ARN + "service-revision/demo/web/" + number);
         assertThat(revision.requestedTaskCount()).isEqualTo(2);
 
         ServiceDeployment pending = deployment(arn);
@@ -121,7 +121,7 @@ class ServiceDeploymentsTest {
         String arn = describe().currentServiceRevisions().getFirst().arn();
         var found = ecs.describeServiceRevisions(r -> r.serviceRevisionArns(arn, arn + "0"));
         var revision = found.serviceRevisions().getFirst();
-        assertThat(revision.taskDefinition()).isEqualTo(Office.ARN + "task-definition/web:1");
+        assertThat(revision.taskDefinition()).isEqualTo(ApiFixture.ARN + "task-definition/web:1");
         assertThat(revision.launchTypeAsString()).isEqualTo("EC2");
         assertThat(revision.containerImages().getFirst().containerName()).isEqualTo("main");
         assertThat(revision.containerImages().getFirst().image()).isEqualTo("busybox:local");
@@ -132,7 +132,7 @@ class ServiceDeploymentsTest {
 
     @Test
     void theFullNameOfAServiceTellsItsClusterToo() {
-        assertThat(ecs.listServiceDeployments(r -> r.service(Office.ARN + "service/demo/web"))
+        assertThat(ecs.listServiceDeployments(r -> r.service(ApiFixture.ARN + "service/demo/web"))
                         .serviceDeployments())
                 .isEqualTo(list())
                 .hasSize(1);
@@ -141,12 +141,13 @@ class ServiceDeploymentsTest {
     /** So Terraform finds what it waits for: among those created since, by the number. */
     @Test
     void aDeploymentIsFoundByTheNumberOfThePrimaryOne() {
-        Instant before = office.time.now();
+        Instant before = fixture.time.now();
         pass(Duration.ofSeconds(1));
         String arn = update();
         String id = describe().deployments().getFirst().id();
-        var found = ecs.listServiceDeployments(r ->
-                        r.cluster(Office.ARN + "cluster/demo").service("web").createdAt(c -> c.after(before)))
+        var found = ecs.listServiceDeployments(r -> r.cluster(ApiFixture.ARN + "cluster/demo")
+                        .service("web")
+                        .createdAt(c -> c.after(before)))
                 .serviceDeployments();
         assertThat(found)
                 .extracting(ServiceDeploymentBrief::serviceDeploymentArn)
@@ -192,7 +193,7 @@ class ServiceDeploymentsTest {
         String before = describe().taskDefinition();
         String arn = update();
         for (int round = 0; round < 10; round++) {
-            office.reconcile(WEB);
+            fixture.reconcile(WEB);
             ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns().forEach(this::failIfNew);
             pass(Duration.ofSeconds(20));
         }
@@ -216,7 +217,7 @@ class ServiceDeploymentsTest {
             ecs.submitTaskStateChange(r ->
                     r.cluster("demo").task(task).status("STOPPED").reason("CannotPullContainerError: no such image"));
         } else {
-            office.report(task, "RUNNING");
+            fixture.report(task, "RUNNING");
         }
     }
 
@@ -257,7 +258,7 @@ class ServiceDeploymentsTest {
                         + "}}")
                 .replace('\'', '"')
                 .getBytes(StandardCharsets.UTF_8);
-        assertThat(new String(office.send("UpdateService", request).body(), StandardCharsets.UTF_8))
+        assertThat(new String(fixture.send("UpdateService", request).body(), StandardCharsets.UTF_8))
                 .contains("InvalidParameterException")
                 .contains(part);
     }

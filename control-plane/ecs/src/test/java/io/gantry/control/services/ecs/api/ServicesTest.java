@@ -30,12 +30,12 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 class ServicesTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void register() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private Service create(Consumer<CreateServiceRequest.Builder> change) {
@@ -71,29 +71,29 @@ class ServicesTest {
     }
 
     private void runAll() {
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         for (String task :
                 ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
-            office.report(task, "RUNNING");
+            fixture.report(task, "RUNNING");
         }
         for (String task : ecs.listTasks(
                         r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
                 .taskArns()) {
-            office.report(task, "STOPPED");
+            fixture.report(task, "STOPPED");
         }
-        office.time.advance(Duration.ofSeconds(41));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofSeconds(41));
+        fixture.submit(new Command.Tick());
     }
 
     @Test
     void aNewServiceShowsItsEffectiveConfiguration() {
         Service service = create(r -> {});
-        assertThat(service.serviceArn()).isEqualTo(Office.ARN + "service/demo/web");
-        assertThat(service.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
+        assertThat(service.serviceArn()).isEqualTo(ApiFixture.ARN + "service/demo/web");
+        assertThat(service.clusterArn()).isEqualTo(ApiFixture.ARN + "cluster/demo");
         assertThat(service.status()).isEqualTo("ACTIVE");
         assertThat(service.desiredCount()).isEqualTo(2);
         assertThat(service.launchTypeAsString()).isEqualTo("EC2");
-        assertThat(service.taskDefinition()).isEqualTo(Office.ARN + "task-definition/web:1");
+        assertThat(service.taskDefinition()).isEqualTo(ApiFixture.ARN + "task-definition/web:1");
         assertThat(service.deploymentConfiguration().maximumPercent()).isEqualTo(200);
         assertThat(service.deploymentConfiguration().minimumHealthyPercent()).isEqualTo(100);
         assertThat(service.deploymentConfiguration().deploymentCircuitBreaker().enable())
@@ -104,7 +104,7 @@ class ServicesTest {
         assertThat(service.enableExecuteCommand()).isFalse();
         assertThat(service.availabilityZoneRebalancing()).isEqualTo(AvailabilityZoneRebalancing.ENABLED);
         assertThat(service.deploymentController().typeAsString()).isEqualTo("ECS");
-        assertThat(service.createdBy()).isEqualTo("arn:aws:iam::" + Office.ACCOUNT + ":root");
+        assertThat(service.createdBy()).isEqualTo("arn:aws:iam::" + ApiFixture.ACCOUNT + ":root");
         assertThat(service.hasLoadBalancers()).isTrue();
         assertThat(service.hasServiceRegistries()).isTrue();
         assertThat(service.hasPlacementConstraints()).isTrue();
@@ -118,14 +118,14 @@ class ServicesTest {
 
     @Test
     void aRollOutShowsBothDeploymentsUntilTheOldOneIsGone() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(r -> {});
         runAll();
         Service steady = describe();
         assertThat(steady.runningCount()).isEqualTo(2);
         assertThat(steady.deployments().getFirst().rolloutStateAsString()).isEqualTo("COMPLETED");
         assertThat(steady.events().getFirst().message()).isEqualTo("(service web) has reached a steady state.");
-        office.definition("web");
+        fixture.definition("web");
         Service updated = update(r -> r.taskDefinition("web"));
         assertThat(updated.taskDefinition()).endsWith("web:2");
         assertThat(updated.deployments()).extracting(d -> d.status()).containsExactly("PRIMARY", "ACTIVE");
@@ -140,10 +140,10 @@ class ServicesTest {
 
     @Test
     void tasksAreListedByServiceAndMachine() {
-        String here = office.worker("demo");
+        String here = fixture.worker("demo");
         create(r -> {});
-        office.reconcile(WEB);
-        String there = office.worker("demo");
+        fixture.reconcile(WEB);
+        String there = fixture.worker("demo");
         ecs.runTask(r -> r.cluster("demo").taskDefinition("web"));
         var ofService =
                 ecs.listTasksPaginator(r -> r.cluster("demo").serviceName("web").maxResults(1)).taskArns().stream()
@@ -195,10 +195,10 @@ class ServicesTest {
 
     @Test
     void anUpdateSurvivesOthersThatComeBetween() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(r -> {});
-        var before = Check.present(office.log.ecs().services().get(WEB), WEB);
-        office.log.squeezeIn(new ServiceCommand.UpdateService(
+        var before = Check.present(fixture.log.ecs().services().get(WEB), WEB);
+        fixture.log.insertBeforeNext(new ServiceCommand.UpdateService(
                 WEB, before.version(), before.spec(), 7, before.primary().taskDefinition(), 0));
         Service updated = update(r -> r.propagateTags(PropagateTags.SERVICE));
         assertThat(updated.desiredCount()).isEqualTo(7);
@@ -217,7 +217,7 @@ class ServicesTest {
 
     @Test
     void aServiceIsDeletedByDraining() {
-        office.worker("demo");
+        fixture.worker("demo");
         create(r -> {});
         runAll();
         assertThatThrownBy(() -> ecs.deleteService(r -> r.cluster("demo").service("web")))
@@ -248,7 +248,7 @@ class ServicesTest {
         var failure = ecs.describeServices(r -> r.cluster("demo").services("web"))
                 .failures()
                 .getFirst();
-        assertThat(failure.arn()).isEqualTo(Office.ARN + "service/demo/web");
+        assertThat(failure.arn()).isEqualTo(ApiFixture.ARN + "service/demo/web");
         assertThat(failure.reason()).isEqualTo("MISSING");
         assertThatThrownBy(() -> ecs.describeServices(r -> r.cluster("demo")))
                 .isInstanceOf(InvalidParameterException.class)
@@ -337,7 +337,7 @@ class ServicesTest {
         assertThat(create(r -> r.tags(tag)).tags()).containsExactly(tag);
         assertThat(describe().hasTags()).isFalse();
         assertThat(ecs.describeServices(r -> r.cluster("demo")
-                                .services(Office.ARN + "service/demo/web")
+                                .services(ApiFixture.ARN + "service/demo/web")
                                 .include(ServiceField.TAGS))
                         .services()
                         .getFirst()

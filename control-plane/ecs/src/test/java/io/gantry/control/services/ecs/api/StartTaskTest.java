@@ -20,12 +20,12 @@ import software.amazon.awssdk.services.ecs.model.Task;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class StartTaskTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void register() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private StartTaskResponse start(Consumer<StartTaskRequest.Builder> change) {
@@ -43,9 +43,9 @@ class StartTaskTest {
 
     @Test
     void tasksStartWhereTheCallerSays() {
-        String a = office.worker("demo");
-        String b = office.worker("demo");
-        office.worker("demo");
+        String a = fixture.worker("demo");
+        String b = fixture.worker("demo");
+        fixture.worker("demo");
         StartTaskResponse response = start(r -> r.containerInstances(b, a.substring(a.lastIndexOf('/') + 1), b)
                 .startedBy("me")
                 .group("mine")
@@ -65,10 +65,10 @@ class StartTaskTest {
 
     @Test
     void eachMachineThatWillNotDoIsAFailureWithItsReason() {
-        String good = office.worker("demo");
-        String gone = office.worker("demo");
-        office.disconnect(gone);
-        String draining = office.worker("demo");
+        String good = fixture.worker("demo");
+        String gone = fixture.worker("demo");
+        fixture.disconnect(gone);
+        String draining = fixture.worker("demo");
         ecs.updateContainerInstancesState(
                 r -> r.cluster("demo").containerInstances(draining).status("DRAINING"));
         String unknown = good.substring(0, good.length() - 4) + "0000";
@@ -84,10 +84,10 @@ class StartTaskTest {
 
     @Test
     void whatIsFullIsAFailure() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         ecs.registerTaskDefinition(r -> r.family("large")
                 .containerDefinitions(
-                        Office.container("main").cpu(100).memory(600).build()));
+                        ApiFixture.container("main").cpu(100).memory(600).build()));
         StartTaskResponse response = start(r -> r.taskDefinition("large").containerInstances(arn, arn));
         assertThat(response.tasks()).hasSize(1);
         assertThat(response.failures()).extracting(Failure::reason).containsExactly("RESOURCE:MEMORY");
@@ -95,11 +95,11 @@ class StartTaskTest {
 
     @Test
     void theDefinitionsConstraintsHoldHereToo() {
-        String ssd = office.worker("demo", "disk=ssd");
-        String hdd = office.worker("demo", "disk=hdd");
+        String ssd = fixture.worker("demo", "disk=ssd");
+        String hdd = fixture.worker("demo", "disk=hdd");
         ecs.registerTaskDefinition(r -> r.family("picky")
                 .placementConstraints(p -> p.type("memberOf").expression("attribute:disk == ssd"))
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         StartTaskResponse response = start(r -> r.taskDefinition("picky").containerInstances(ssd, hdd));
         assertThat(response.tasks()).extracting(Task::containerInstanceArn).containsExactly(ssd);
         assertThat(response.failures())
@@ -113,7 +113,7 @@ class StartTaskTest {
 
     @Test
     void mistakesAreRefused() {
-        String arn = office.worker("demo");
+        String arn = fixture.worker("demo");
         refused("Container Instances cannot be empty", r -> r.startedBy("me"));
         refused("more than 10", r -> r.containerInstances(Collections.nCopies(11, arn)));
         refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a".repeat(37)));

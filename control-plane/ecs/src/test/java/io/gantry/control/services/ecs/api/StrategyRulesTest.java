@@ -21,12 +21,12 @@ import software.amazon.awssdk.services.ecs.model.ServiceDeploymentLifecycleStage
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentStatus;
 
 class StrategyRulesTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void service() {
-        office.definition("web");
+        fixture.definition("web");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(1));
     }
@@ -182,7 +182,7 @@ class StrategyRulesTest {
         String arn = waiting.serviceDeploymentArn();
         String id = hook.hookId();
         ecs.continueServiceDeployment(r -> r.serviceDeploymentArn(arn).hookId(id));
-        office.submit(new Command.Tick());
+        fixture.submit(new Command.Tick());
         assertThat(current().lifecycleStage()).isEqualTo(ServiceDeploymentLifecycleStage.SCALE_UP);
         assertThatThrownBy(() -> ecs.continueServiceDeployment(
                         r -> r.serviceDeploymentArn(arn).hookId(id)))

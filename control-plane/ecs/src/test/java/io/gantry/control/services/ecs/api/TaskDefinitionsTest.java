@@ -16,20 +16,20 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinitionStatus;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class TaskDefinitionsTest {
-    private final Office office = new Office();
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture();
+    private final EcsClient ecs = fixture.ecs;
 
     @Test
     void revisionsCountUpAndAreDescribed() {
-        assertThat(office.definition("web")).isEqualTo(Office.ARN + "task-definition/web:1");
-        assertThat(office.definition("web")).isEqualTo(Office.ARN + "task-definition/web:2");
+        assertThat(fixture.definition("web")).isEqualTo(ApiFixture.ARN + "task-definition/web:1");
+        assertThat(fixture.definition("web")).isEqualTo(ApiFixture.ARN + "task-definition/web:2");
         TaskDefinition latest =
                 ecs.describeTaskDefinition(r -> r.taskDefinition("web")).taskDefinition();
         assertThat(latest.revision()).isEqualTo(2);
         assertThat(latest.status()).isEqualTo(TaskDefinitionStatus.ACTIVE);
-        assertThat(latest.registeredAt()).isEqualTo(office.time.now());
-        assertThat(latest.registeredBy()).isEqualTo("arn:aws:iam::" + Office.ACCOUNT + ":root");
-        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition(Office.ARN + "task-definition/web:1"))
+        assertThat(latest.registeredAt()).isEqualTo(fixture.time.now());
+        assertThat(latest.registeredBy()).isEqualTo("arn:aws:iam::" + ApiFixture.ACCOUNT + ":root");
+        assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition(ApiFixture.ARN + "task-definition/web:1"))
                         .taskDefinition()
                         .revision())
                 .isEqualTo(1);
@@ -39,7 +39,7 @@ class TaskDefinitionsTest {
     void tagsStandBesideTheDefinition() {
         var tag = Tag.builder().key("k").value("v").build();
         var registered = ecs.registerTaskDefinition(r -> r.family("web")
-                .containerDefinitions(Office.container("m").build())
+                .containerDefinitions(ApiFixture.container("m").build())
                 .tags(tag));
         assertThat(registered.tags()).containsExactly(tag);
         assertThat(ecs.describeTaskDefinition(r -> r.taskDefinition("web")).hasTags())
@@ -51,8 +51,8 @@ class TaskDefinitionsTest {
 
     @Test
     void deregisteringMakesInactive() {
-        office.definition("web");
-        office.definition("web");
+        fixture.definition("web");
+        fixture.definition("web");
         TaskDefinition gone =
                 ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:2")).taskDefinition();
         assertThat(gone.status()).isEqualTo(TaskDefinitionStatus.INACTIVE);
@@ -68,12 +68,12 @@ class TaskDefinitionsTest {
                         .taskDefinition()
                         .statusAsString())
                 .isEqualTo("INACTIVE");
-        assertThat(office.definition("web")).endsWith("web:3");
+        assertThat(fixture.definition("web")).endsWith("web:3");
     }
 
     @Test
     void mistakesHaveTheWordsOfEcs() {
-        office.definition("web");
+        fixture.definition("web");
         assertClient(
                 "Unable to describe task definition.",
                 () -> ecs.describeTaskDefinition(r -> r.taskDefinition("ghost")));
@@ -89,9 +89,9 @@ class TaskDefinitionsTest {
     @Test
     void definitionsAreListedInOrderAndInPages() {
         for (int i = 0; i < 11; i++) {
-            office.definition("web");
+            fixture.definition("web");
         }
-        office.definition("api");
+        fixture.definition("api");
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:5"));
         var all = ecs.listTaskDefinitionsPaginator(r -> r.maxResults(4)).taskDefinitionArns().stream()
                 .map(arn -> arn.substring(arn.indexOf('/') + 1))
@@ -110,7 +110,7 @@ class TaskDefinitionsTest {
         assertThat(descending).isEqualTo(all.reversed());
         assertThat(ecs.listTaskDefinitions(r -> r.familyPrefix("web").status("INACTIVE"))
                         .taskDefinitionArns())
-                .containsExactly(Office.ARN + "task-definition/web:5");
+                .containsExactly(ApiFixture.ARN + "task-definition/web:5");
         assertThat(ecs.listTaskDefinitions(r -> r.familyPrefix("we")).taskDefinitionArns())
                 .isEmpty();
         String token = ecs.listTaskDefinitions(r -> r.maxResults(1)).nextToken();
@@ -120,9 +120,9 @@ class TaskDefinitionsTest {
 
     @Test
     void familiesAreListedByPrefixAndStatus() {
-        office.definition("api");
-        office.definition("web");
-        office.definition("worker");
+        fixture.definition("api");
+        fixture.definition("web");
+        fixture.definition("worker");
         ecs.deregisterTaskDefinition(r -> r.taskDefinition("web:1"));
         assertThat(ecs.listTaskDefinitionFamiliesPaginator(r -> r.maxResults(1)).families().stream()
                         .toList())

@@ -23,24 +23,24 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionResponse;
 class TaskProtectionTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void serve() {
-        office.definition("web");
-        office.worker("demo");
+        fixture.definition("web");
+        fixture.worker("demo");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(2));
         settle();
     }
 
     private void settle() {
-        office.reconcile(WEB);
-        tasks().forEach(task -> office.report(task, "RUNNING"));
-        office.time.advance(Duration.ofSeconds(41));
-        office.submit(new Command.Tick());
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
+        tasks().forEach(task -> fixture.report(task, "RUNNING"));
+        fixture.time.advance(Duration.ofSeconds(41));
+        fixture.submit(new Command.Tick());
+        fixture.reconcile(WEB);
     }
 
     private List<String> tasks() {
@@ -75,16 +75,16 @@ class TaskProtectionTest {
         ProtectedTask shown = update(r -> r.tasks(task)).protectedTasks().getFirst();
         assertThat(shown.taskArn()).isEqualTo(task);
         assertThat(shown.protectionEnabled()).isTrue();
-        assertThat(shown.expirationDate()).isEqualTo(office.time.now().plus(Duration.ofHours(2)));
+        assertThat(shown.expirationDate()).isEqualTo(fixture.time.now().plus(Duration.ofHours(2)));
         assertThat(read(task)).isEqualTo(shown);
-        office.time.advance(Duration.ofMinutes(100));
+        fixture.time.advance(Duration.ofMinutes(100));
         assertThat(update(r -> r.tasks(task).expiresInMinutes(30))
                         .protectedTasks()
                         .getFirst()
                         .expirationDate())
-                .isEqualTo(office.time.now().plus(Duration.ofMinutes(30)));
-        office.time.advance(Duration.ofMinutes(30));
-        office.submit(new Command.Tick());
+                .isEqualTo(fixture.time.now().plus(Duration.ofMinutes(30)));
+        fixture.time.advance(Duration.ofMinutes(30));
+        fixture.submit(new Command.Tick());
         assertThat(read(task)).isEqualTo(unprotected(task));
     }
 
@@ -119,7 +119,7 @@ class TaskProtectionTest {
                 .tasks()
                 .getFirst()
                 .taskArn();
-        String unknown = Office.ARN + "task/demo/0123456789abcdef0123456789abcdef";
+        String unknown = ApiFixture.ARN + "task/demo/0123456789abcdef0123456789abcdef";
         String stopping = tasks().getFirst();
         ecs.stopTask(r -> r.cluster("demo").task(stopping));
         String good = tasks().getFirst();

@@ -38,13 +38,13 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 class TaskSetsTest {
     private static final ServiceKey WEB = new ServiceKey("demo", "web");
 
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void createService() {
-        office.definition("app");
-        office.worker("demo");
+        fixture.definition("app");
+        fixture.worker("demo");
         service(r -> r.desiredCount(4));
     }
 
@@ -100,22 +100,22 @@ class TaskSetsTest {
     }
 
     private void runAll() {
-        office.reconcile(WEB);
+        fixture.reconcile(WEB);
         for (String task :
                 ecs.listTasks(r -> r.cluster("demo").serviceName("web")).taskArns()) {
-            office.report(task, "RUNNING");
+            fixture.report(task, "RUNNING");
         }
         for (String task : ecs.listTasks(
                         r -> r.cluster("demo").serviceName("web").desiredStatus("STOPPED"))
                 .taskArns()) {
-            office.report(task, "STOPPED");
+            fixture.report(task, "STOPPED");
         }
         pass();
     }
 
     private void pass() {
-        office.time.advance(Duration.ofSeconds(41));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofSeconds(41));
+        fixture.submit(new Command.Tick());
     }
 
     private static void refused(Class<? extends EcsException> type, String part, ThrowingCallable call) {
@@ -156,13 +156,13 @@ class TaskSetsTest {
         var tag = Tag.builder().key("k").value("v").build();
         TaskSet set = create(r -> r.externalId("release-7").tags(tag));
         assertThat(set.id()).matches("ecs-svc/[0-9]{19}");
-        assertThat(set.taskSetArn()).isEqualTo(Office.ARN + "task-set/demo/web/" + set.id());
-        assertThat(set.serviceArn()).isEqualTo(Office.ARN + "service/demo/web");
-        assertThat(set.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
+        assertThat(set.taskSetArn()).isEqualTo(ApiFixture.ARN + "task-set/demo/web/" + set.id());
+        assertThat(set.serviceArn()).isEqualTo(ApiFixture.ARN + "service/demo/web");
+        assertThat(set.clusterArn()).isEqualTo(ApiFixture.ARN + "cluster/demo");
         assertThat(set.status()).isEqualTo("ACTIVE");
         assertThat(set.externalId()).isEqualTo("release-7");
         assertThat(set.startedBy()).isNull();
-        assertThat(set.taskDefinition()).isEqualTo(Office.ARN + "task-definition/app:1");
+        assertThat(set.taskDefinition()).isEqualTo(ApiFixture.ARN + "task-definition/app:1");
         assertThat(set.computedDesiredCount()).isEqualTo(2);
         assertThat(set.runningCount()).isZero();
         assertThat(set.launchTypeAsString()).isEqualTo("EC2");
@@ -202,7 +202,7 @@ class TaskSetsTest {
                 .taskSets(set.id(), set.taskSetArn(), missing)
                 .include(TaskSetField.TAGS));
         assertThat(found.taskSets()).hasSize(2).allMatch(each -> each.tags().contains(tag));
-        assertThat(found.failures().getFirst().arn()).isEqualTo(Office.ARN + "task-set/demo/web/" + missing);
+        assertThat(found.failures().getFirst().arn()).isEqualTo(ApiFixture.ARN + "task-set/demo/web/" + missing);
         assertThat(found.failures().getFirst().reason()).isEqualTo("MISSING");
         var all = ecs.describeTaskSets(r -> r.cluster("demo").service("web"));
         assertThat(all.taskSets()).hasSize(1).allMatch(each -> each.tags().isEmpty());
@@ -241,8 +241,8 @@ class TaskSetsTest {
         invalid("Task Set Identifier is invalid", () -> delete("x", true));
         invalid(
                 "Unexpected resource type",
-                () -> delete(Office.ARN + "task/demo/0123456789abcdef0123456789abcdef", true));
-        invalid("Identifier is for demo/other", () -> delete(Office.ARN + "task-set/demo/other/" + missing, true));
+                () -> delete(ApiFixture.ARN + "task/demo/0123456789abcdef0123456789abcdef", true));
+        invalid("Identifier is for demo/other", () -> delete(ApiFixture.ARN + "task-set/demo/other/" + missing, true));
         refused(ClusterNotFoundException.class, "Cluster", () -> create(r -> r.cluster("x")));
         refused(ServiceNotFoundException.class, "Service", () -> create(r -> r.service("x")));
         refused(ClientException.class, "not found", () -> create(r -> r.taskDefinition("x")));
@@ -297,7 +297,7 @@ class TaskSetsTest {
                 .networkMode("bridge")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         TaskSet set = create(r -> r.taskDefinition("small").launchType("FARGATE"));
         assertThat(set.platformVersion()).isEqualTo("1.4.0");
         assertThat(set.platformFamily()).isEqualTo("Linux");
@@ -453,7 +453,7 @@ class TaskSetsTest {
         update(r -> r.service("plain")
                 .deploymentConfiguration(
                         d -> d.deploymentCircuitBreaker(b -> b.enable(false).rollback(false))));
-        office.reconcile(new ServiceKey("demo", "plain"));
+        fixture.reconcile(new ServiceKey("demo", "plain"));
         pass();
         Service handed = update(r -> r.service("plain").deploymentController(d -> d.type("EXTERNAL")));
         assertThat(handed.deploymentController().type()).isEqualTo(DeploymentControllerType.EXTERNAL);

@@ -32,12 +32,12 @@ import software.amazon.awssdk.services.ecs.model.TaskField;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class TasksTest {
-    private final Office office = new Office().withCluster("demo");
-    private final EcsClient ecs = office.ecs;
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
+    private final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void register() {
-        office.definition("web");
+        fixture.definition("web");
     }
 
     private RunTaskResponse run(Consumer<RunTaskRequest.Builder> change) {
@@ -61,12 +61,12 @@ class TasksTest {
 
     @Test
     void aTaskShowsEverythingThatIsKnownOfIt() {
-        String worker = office.worker("demo", "ecs.availability-zone=zone-a", "ecs.cpu-architecture=x86_64");
+        String worker = fixture.worker("demo", "ecs.availability-zone=zone-a", "ecs.cpu-architecture=x86_64");
         Task task = run(r -> r.startedBy("me")).tasks().getFirst();
         String id = task.taskArn().substring(task.taskArn().lastIndexOf('/') + 1);
-        assertThat(task.taskArn()).isEqualTo(Office.ARN + "task/demo/" + id);
-        assertThat(task.clusterArn()).isEqualTo(Office.ARN + "cluster/demo");
-        assertThat(task.taskDefinitionArn()).isEqualTo(Office.ARN + "task-definition/web:1");
+        assertThat(task.taskArn()).isEqualTo(ApiFixture.ARN + "task/demo/" + id);
+        assertThat(task.clusterArn()).isEqualTo(ApiFixture.ARN + "cluster/demo");
+        assertThat(task.taskDefinitionArn()).isEqualTo(ApiFixture.ARN + "task-definition/web:1");
         assertThat(task.containerInstanceArn()).isEqualTo(worker);
         assertThat(task.availabilityZone()).isEqualTo("zone-a");
         assertThat(task.attributes().getFirst().value()).isEqualTo("x86_64");
@@ -81,13 +81,13 @@ class TasksTest {
         assertThat(task.connectivity()).isEqualTo(Connectivity.CONNECTED);
         assertThat(task.healthStatus()).isEqualTo(HealthStatus.UNKNOWN);
         assertThat(task.enableExecuteCommand()).isFalse();
-        assertThat(task.createdAt()).isEqualTo(office.time.now());
+        assertThat(task.createdAt()).isEqualTo(fixture.time.now());
         assertThat(task.startedAt()).isNull();
         assertThat(task.hasAttachments()).isTrue();
         assertThat(task.overrides().containerOverrides())
                 .containsExactly(ContainerOverride.builder().name("main").build());
         var container = task.containers().getFirst();
-        assertThat(container.containerArn()).startsWith(Office.ARN + "container/demo/" + id + '/');
+        assertThat(container.containerArn()).startsWith(ApiFixture.ARN + "container/demo/" + id + '/');
         assertThat(container.taskArn()).isEqualTo(task.taskArn());
         assertThat(container.image()).isEqualTo("busybox:local");
         assertThat(container.cpu()).isEqualTo("100");
@@ -98,12 +98,12 @@ class TasksTest {
 
     @Test
     void whatAgentsReportIsSeen() {
-        office.worker("demo");
+        fixture.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         ecs.submitTaskStateChange(r -> r.cluster("demo")
                 .task(arn)
                 .status("RUNNING")
-                .pullStartedAt(office.time.now())
+                .pullStartedAt(fixture.time.now())
                 .containers(c -> c.containerName("main")
                         .runtimeId("abc")
                         .imageDigest("sha256:1")
@@ -122,7 +122,7 @@ class TasksTest {
                 .status("STOPPED")
                 .exitCode(3)
                 .reason("OutOfMemoryError: x"));
-        office.report(arn, "STOPPED");
+        fixture.report(arn, "STOPPED");
         Task stopped = describe(arn);
         assertThat(stopped.lastStatus()).isEqualTo("STOPPED");
         assertThat(stopped.stopCodeAsString()).isEqualTo("EssentialContainerExited");
@@ -138,14 +138,14 @@ class TasksTest {
 
     @Test
     void tasksThatStopAndThoseThatHaveStoppedAreListedInOneOrder() {
-        office.worker("demo");
+        fixture.worker("demo");
         List<String> arns =
                 run(r -> r.count(8)).tasks().stream().map(Task::taskArn).toList();
         for (int i = 0; i < 7; i++) {
             String arn = arns.get(i);
             ecs.stopTask(r -> r.cluster("demo").task(arn));
             if (i % 2 == 1) {
-                office.report(arn, "STOPPED");
+                fixture.report(arn, "STOPPED");
             }
         }
         assertThat(
@@ -163,22 +163,22 @@ class TasksTest {
 
     @Test
     void aTaskIsConnectedSinceItsAgentIs() {
-        String worker = office.worker("demo");
-        office.time.advance(Duration.ofMinutes(1));
+        String worker = fixture.worker("demo");
+        fixture.time.advance(Duration.ofMinutes(1));
         String arn = run(r -> {}).tasks().getFirst().taskArn();
-        assertThat(describe(arn).connectivityAt()).isEqualTo(office.time.now());
-        office.time.advance(Duration.ofMinutes(1));
-        office.disconnect(worker);
+        assertThat(describe(arn).connectivityAt()).isEqualTo(fixture.time.now());
+        fixture.time.advance(Duration.ofMinutes(1));
+        fixture.disconnect(worker);
         assertThat(describe(arn).connectivity()).isEqualTo(Connectivity.DISCONNECTED);
-        office.time.advance(Duration.ofMinutes(1));
-        office.connect(worker);
+        fixture.time.advance(Duration.ofMinutes(1));
+        fixture.connect(worker);
         assertThat(describe(arn).connectivity()).isEqualTo(Connectivity.CONNECTED);
-        assertThat(describe(arn).connectivityAt()).isEqualTo(office.time.now());
+        assertThat(describe(arn).connectivityAt()).isEqualTo(fixture.time.now());
     }
 
     @Test
     void reportsOnUnknownTasksAreAcknowledged() {
-        for (String task : List.of("junk", "", Office.ARN + "task/demo/0123456789abcdef0123456789abcdef")) {
+        for (String task : List.of("junk", "", ApiFixture.ARN + "task/demo/0123456789abcdef0123456789abcdef")) {
             assertThat(ecs.submitTaskStateChange(
                                     r -> r.cluster("gone").task(task).status("STOPPED"))
                             .acknowledgment())
@@ -199,7 +199,7 @@ class TasksTest {
 
     @Test
     void whatDoesNotFitComesBackAsFailures() {
-        String worker = office.worker("demo");
+        String worker = fixture.worker("demo");
         RunTaskResponse response = run(r -> r.count(10));
         assertThat(response.tasks()).hasSize(8);
         assertThat(response.failures()).hasSize(1);
@@ -212,24 +212,24 @@ class TasksTest {
 
     @Test
     void aDisconnectedAgentIsAReason() {
-        ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(Office.resources()));
+        ecs.registerContainerInstance(r -> r.cluster("demo").totalResources(ApiFixture.resources()));
         assertThat(run(r -> {}).failures().getFirst().reason()).isEqualTo("AGENT");
     }
 
     @Test
     void attributesDecideWhereTasksGo() {
-        office.worker("demo");
-        String processes = office.worker("demo", "gantry.capability.process-engine");
+        fixture.worker("demo");
+        String processes = fixture.worker("demo", "gantry.capability.process-engine");
         ecs.registerTaskDefinition(r -> r.family("script")
-                .containerDefinitions(Office.container("main").image("host").build()));
+                .containerDefinitions(ApiFixture.container("main").image("host").build()));
         var response = run(r -> r.taskDefinition("script").count(2));
         assertThat(response.tasks()).extracting(Task::containerInstanceArn).containsExactly(processes, processes);
     }
 
     @Test
     void distinctInstanceKeepsTasksApart() {
-        office.worker("demo");
-        office.worker("demo");
+        fixture.worker("demo");
+        fixture.worker("demo");
         var response = run(r -> r.count(3).placementConstraints(p -> p.type("distinctInstance")));
         assertThat(response.tasks()).hasSize(2);
         assertThat(response.failures()).allMatch(each -> each.reason().startsWith("DistinctInstance"));
@@ -237,10 +237,10 @@ class TasksTest {
 
     @Test
     void aPlaceTakenInTheMeantimeIsPlannedAgain() {
-        String arn = office.worker("demo");
-        office.worker("demo");
+        String arn = fixture.worker("demo");
+        fixture.worker("demo");
         var worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
-        office.log.squeezeIn(new InstanceCommand.DeregisterWorker(worker, true));
+        fixture.log.insertBeforeNext(new InstanceCommand.DeregisterWorker(worker, true));
         RunTaskResponse response = run(r -> r.count(6).clientToken("t"));
         assertThat(response.tasks()).hasSize(6);
         assertThat(response.failures()).isEmpty();
@@ -252,7 +252,7 @@ class TasksTest {
 
     @Test
     void aClientTokenStartsOnce() {
-        office.worker("demo");
+        fixture.worker("demo");
         String first = run(r -> r.clientToken("a")).tasks().getFirst().taskArn();
         assertThat(run(r -> r.clientToken("a")).tasks().getFirst().taskArn()).isEqualTo(first);
         assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns()).hasSize(1);
@@ -267,12 +267,12 @@ class TasksTest {
     @Test
     void aTaskRunsOnItsArchitectureOnly() {
         ecs.registerTaskDefinition(r -> r.family("arm")
-                .containerDefinitions(Office.container("main").build())
+                .containerDefinitions(ApiFixture.container("main").build())
                 .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
-        office.worker("demo", "ecs.cpu-architecture=x86_64");
+        fixture.worker("demo", "ecs.cpu-architecture=x86_64");
         RunTaskResponse refused = run(r -> r.taskDefinition("arm"));
         assertThat(refused.failures()).extracting(f -> f.reason()).containsExactly("ATTRIBUTE");
-        String arm = office.worker("demo", "ecs.cpu-architecture=arm64");
+        String arm = fixture.worker("demo", "ecs.cpu-architecture=arm64");
         assertThat(run(r -> r.taskDefinition("arm")).tasks().getFirst().containerInstanceArn())
                 .isEqualTo(arm);
     }
@@ -280,22 +280,22 @@ class TasksTest {
     @Test
     void aMachineThatDoesNotSayItsArchitectureIsTrusted() {
         ecs.registerTaskDefinition(r -> r.family("arm")
-                .containerDefinitions(Office.container("main").build())
+                .containerDefinitions(ApiFixture.container("main").build())
                 .runtimePlatform(p -> p.cpuArchitecture("ARM64")));
-        office.worker("demo");
+        fixture.worker("demo");
         assertThat(run(r -> r.taskDefinition("arm")).tasks()).hasSize(1);
     }
 
     /** A container that is started again in place gets other ports. */
     @Test
     void laterBindingsTakeThePlaceOfEarlierOnes() {
-        office.worker("demo");
+        fixture.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
-        office.reportBindings(
+        fixture.reportBindings(
                 arn, NetworkBinding.builder().containerPort(80).hostPort(32768).build(), range("32800-32810"));
-        office.reportBindings(arn, range("40000-40010"));
+        fixture.reportBindings(arn, range("40000-40010"));
         assertThat(describe(arn).containers().getFirst().networkBindings()).containsExactly(range("40000-40010"));
-        office.report(arn, "RUNNING");
+        fixture.report(arn, "RUNNING");
         assertThat(describe(arn).containers().getFirst().networkBindings()).hasSize(1);
     }
 
@@ -310,7 +310,7 @@ class TasksTest {
 
     @Test
     void overridesChangeTheTaskAndItsSize() {
-        office.worker("demo");
+        fixture.worker("demo");
         Task task = run(r -> r.overrides(o -> o.cpu("0.5 vCPU")
                         .ephemeralStorage(e -> e.sizeInGiB(200))
                         .containerOverrides(c -> c.name("main").memory(256).command("ls"))))
@@ -341,9 +341,9 @@ class TasksTest {
 
     @Test
     void tagsComeFromThreePlaces() {
-        office.worker("demo");
+        fixture.worker("demo");
         ecs.registerTaskDefinition(r -> r.family("tagged")
-                .containerDefinitions(Office.container("main").build())
+                .containerDefinitions(ApiFixture.container("main").build())
                 .tags(tag("a", "definition"), tag("b", "definition")));
         String arn = run(r -> r.taskDefinition("tagged")
                         .enableECSManagedTags(true)
@@ -408,7 +408,7 @@ class TasksTest {
 
     @Test
     void stoppingAsksTheAgentToStop() {
-        office.worker("demo");
+        fixture.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         Task stopped =
                 ecs.stopTask(r -> r.cluster("demo").task(arn).reason("enough")).task();
@@ -417,7 +417,7 @@ class TasksTest {
         assertThat(stopped.stopCodeAsString()).isEqualTo("UserInitiated");
         assertThat(stopped.stoppedReason()).isEqualTo("enough");
         assertThat(stopped.stoppingAt()).isNotNull();
-        office.report(arn, "STOPPED");
+        fixture.report(arn, "STOPPED");
         Task again = ecs.stopTask(r -> r.cluster("demo").task(arn)).task();
         assertThat(again.lastStatus()).isEqualTo("STOPPED");
         assertThat(again.stoppedReason()).isEqualTo("enough");
@@ -431,7 +431,7 @@ class TasksTest {
         String id = "0123456789abcdef0123456789abcdef";
         var response = ecs.describeTasks(r -> r.cluster("demo").tasks(id));
         assertThat(response.hasTasks()).isTrue();
-        assertThat(response.failures().getFirst().arn()).isEqualTo(Office.ARN + "task/demo/" + id);
+        assertThat(response.failures().getFirst().arn()).isEqualTo(ApiFixture.ARN + "task/demo/" + id);
         assertThat(response.failures().getFirst().reason()).isEqualTo("MISSING");
         assertThatThrownBy(() -> ecs.describeTasks(r -> r.cluster("demo")))
                 .isInstanceOf(InvalidParameterException.class)
@@ -442,9 +442,9 @@ class TasksTest {
 
     @Test
     void listingFiltersAndPages() {
-        String one = office.worker("demo");
-        office.worker("demo");
-        office.definition("job");
+        String one = fixture.worker("demo");
+        fixture.worker("demo");
+        fixture.definition("job");
         for (int i = 0; i < 3; i++) {
             run(r -> r.count(2).startedBy("me"));
         }
@@ -471,7 +471,7 @@ class TasksTest {
                         .taskArns())
                 .isEmpty();
         String token = ecs.listTasks(r -> r.cluster("demo").maxResults(4)).nextToken();
-        assertThat(ecs.listTasks(r -> r.cluster(Office.ARN + "cluster/demo")
+        assertThat(ecs.listTasks(r -> r.cluster(ApiFixture.ARN + "cluster/demo")
                                 .desiredStatus("RUNNING")
                                 .nextToken(token))
                         .taskArns())
@@ -492,7 +492,7 @@ class TasksTest {
 
     @Test
     void reasonsOfAgentsAreCutWhereNoCharacterIsSplit() {
-        office.worker("demo");
+        fixture.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         String reason = "CannotPullContainerError: " + "x".repeat(997) + "\ud83d\udc33 and more";
         ecs.submitTaskStateChange(r -> r.cluster("demo")
@@ -507,7 +507,7 @@ class TasksTest {
 
     @Test
     void imagesShowTheirDigestAsSoonAsItIsKnown() {
-        office.worker("demo");
+        fixture.worker("demo");
         String arn = run(r -> {}).tasks().getFirst().taskArn();
         String digest = "sha256:" + "a".repeat(64);
         ecs.submitTaskStateChange(r -> r.cluster("demo")

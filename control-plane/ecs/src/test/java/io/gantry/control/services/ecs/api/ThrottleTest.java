@@ -32,7 +32,7 @@ class ThrottleTest {
     private Gate throttle(Throttling throttling, String node) {
         return Throttle.of(
                 throttling,
-                new Office().api.actionClasses(),
+                new ApiFixture().api.actionClasses(),
                 caller -> caller.region().isEmpty()
                         ? null
                         : new InstallationIdentity(
@@ -127,7 +127,7 @@ class ThrottleTest {
 
     @Test
     void eachOperationThatIsServedHasALimit() {
-        EcsApi api = new Office().api;
+        EcsApi api = new ApiFixture().api;
         assertThat(api.actionClasses()).containsOnlyKeys(api.api().operations());
     }
 }

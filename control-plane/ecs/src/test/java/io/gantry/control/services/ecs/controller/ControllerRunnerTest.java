@@ -21,7 +21,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.live.LiveStore.Heartbeat;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -45,63 +45,68 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Cluster;
 
 class ControllerRunnerTest {
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
     private Policy policy = Policy.DEFAULT;
     private int known = 1;
     private CompletableFuture<Integer> common = CompletableFuture.completedFuture(1);
-    private ControllerRunner duties = duties(world.log, ControllerRunnerTest::realm);
+    private ControllerRunner runner = runner(cluster.log, ControllerRunnerTest::identity);
 
-    private static InstallationIdentity realm() {
+    private static InstallationIdentity identity() {
         return new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("other", "other"));
     }
 
-    private ControllerRunner duties(VirtualLog log, Supplier<InstallationIdentity> realm) {
+    private ControllerRunner runner(VirtualLog log, Supplier<InstallationIdentity> realm) {
         return new ControllerRunner(
                 log,
-                world.time,
+                cluster.time,
                 new Founding(log, realm),
-                new DeadlineClock(log, world.time, world.time),
+                new DeadlineClock(log, cluster.time, cluster.time),
                 new PolicyKeeper(log, policy),
                 new LevelKeeper(log, known, () -> common),
                 List.of(new EcsControllers(
-                        new ServiceLoop(log, log, world.time, world.ids, world.random),
-                        new SessionMonitor(log, log, world.live, world.time, world.time),
-                        new FailureDetector(log, log, world.time, world.time),
+                        new ServiceLoop(log, log, cluster.time, cluster.ids, cluster.random),
+                        new SessionMonitor(log, log, cluster.live, cluster.time, cluster.time),
+                        new FailureDetector(log, log, cluster.time, cluster.time),
                         new HookLoop(
                                 log,
                                 log,
-                                world.time,
+                                cluster.time,
                                 (_, _) -> new CompletableFuture<>(),
                                 new HookTargets(Map.of()),
-                                new Authorizer(world.log, world.time, List.of())),
-                        new JobLoop(log, log, world.time, world.random))));
+                                new Authorizer(cluster.log, cluster.time, List.of())),
+                        new JobLoop(log, log, cluster.time, cluster.random))));
     }
 
     private void lead() {
-        duties.start();
-        world.time.advance(Duration.ofMillis(50));
+        runner.start();
+        cluster.time.advance(Duration.ofMillis(50));
     }
 
     private long tasks(Status status) {
-        return world.log.ecs().tasks().values().filter(t -> t.last() == status).count();
+        return cluster.log
+                .ecs()
+                .tasks()
+                .values()
+                .filter(t -> t.last() == status)
+                .count();
     }
 
-    private void obey() {
-        world.log
+    private void runAgents() {
+        cluster.log
                 .ecs()
                 .tasks()
                 .values()
                 .filter(Task::alive)
                 .toList()
-                .forEach(task -> world.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
+                .forEach(task -> cluster.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
     }
 
     @Test
     void aServiceGetsItsTasksAsSoonAsItIsCreated() {
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         lead();
-        world.service(3);
-        world.time.advance(Duration.ofMillis(50));
+        cluster.service(3);
+        cluster.time.advance(Duration.ofMillis(50));
         assertThat(tasks(Status.PENDING)).isEqualTo(3);
     }
 
@@ -109,41 +114,41 @@ class ControllerRunnerTest {
     void aServiceOfAnotherRegionIsServedToo() {
         var there = new AccountRegion("eu-west-1", "123456789012");
         lead();
-        ClusterState home = world.log.ecs();
-        Consumer<Command> log = command -> world.log.apply(new Command.Within(there, command));
-        TaskDefinitionRow app = Check.present(home.taskDefinitions().get(world.definition), "definition");
+        ClusterState home = cluster.log.ecs();
+        Consumer<Command> log = command -> cluster.log.apply(new Command.Within(there, command));
+        TaskDefinitionRow app = Check.present(home.taskDefinitions().get(cluster.definition), "definition");
         log.accept(new ClusterCommand.CreateCluster(
-                Cluster.builder().clusterName(World.CLUSTER).build()));
+                Cluster.builder().clusterName(ClusterFixture.CLUSTER).build()));
         log.accept(new DefinitionCommand.RegisterTaskDefinition(app.definition(), List.of(), app.footprint()));
-        WorkerId worker = world.ids.worker();
+        WorkerId worker = cluster.ids.worker();
         log.accept(registration(worker));
         log.accept(new InstanceCommand.ConnectWorker(worker, "n1", new AgentVersion(null, null, null)));
         log.accept(new ServiceCommand.CreateService(
-                World.WEB,
+                ClusterFixture.WEB,
                 software.amazon.awssdk.services.ecs.model.Service.builder()
                         .serviceName("web")
                         .build(),
                 2,
                 List.of(),
-                world.definition,
-                world.ids.deployment(),
+                cluster.definition,
+                cluster.ids.deployment(),
                 null,
                 ""));
-        world.time.advance(Duration.ofSeconds(1));
-        assertThat(world.log.ecs().in(there).tasks().size()).isEqualTo(2);
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(cluster.log.ecs().in(there).tasks().size()).isEqualTo(2);
 
-        world.time.advance(Duration.ofMinutes(5));
-        assertThat(world.log.ecs().in(there).workers().get(worker))
+        cluster.time.advance(Duration.ofMinutes(5));
+        assertThat(cluster.log.ecs().in(there).workers().get(worker))
                 .as("nobody has heard of it")
                 .matches(each -> !each.connected());
-        assertThat(world.log.ecs().tasks().size()).isZero();
+        assertThat(cluster.log.ecs().tasks().size()).isZero();
     }
 
     private static Command registration(WorkerId worker) {
         return new InstanceCommand.RegisterWorker(
                 worker,
                 false,
-                World.CLUSTER,
+                ClusterFixture.CLUSTER,
                 Map.of(),
                 List.of(),
                 new Resources(4096, 4096),
@@ -155,54 +160,54 @@ class ControllerRunnerTest {
     @Test
     void aServiceWithoutRoomIsServedOnceAWorkerComes() {
         lead();
-        world.service(2);
-        world.time.advance(Duration.ofSeconds(30));
-        assertThat(world.log.applied().stream()
+        cluster.service(2);
+        cluster.time.advance(Duration.ofSeconds(30));
+        assertThat(cluster.log.applied().stream()
                         .filter(CommitPlan.class::isInstance)
                         .count())
                 .as("one complaint, no more")
                 .isEqualTo(1);
-        world.connect(world.worker());
-        world.time.advance(Duration.ofSeconds(2));
+        cluster.connect(cluster.worker());
+        cluster.time.advance(Duration.ofSeconds(2));
         assertThat(tasks(Status.PENDING)).isEqualTo(2);
     }
 
     @Test
     void aFollowerProposesNothingAndANewLeaderTakesUpWhatIsThere() {
-        world.connect(world.worker());
-        world.log.become(new Role(1, "n2", false));
+        cluster.connect(cluster.worker());
+        cluster.log.become(new Role(1, "n2", false));
         lead();
-        world.service(1);
-        world.time.advance(Duration.ofMinutes(1));
-        assertThat(world.log.ecs().tasks().size()).isZero();
-        world.log.become(new Role(2, "n1", true));
-        world.time.advance(Duration.ofMillis(50));
+        cluster.service(1);
+        cluster.time.advance(Duration.ofMinutes(1));
+        assertThat(cluster.log.ecs().tasks().size()).isZero();
+        cluster.log.become(new Role(2, "n1", true));
+        cluster.time.advance(Duration.ofMillis(50));
         assertThat(tasks(Status.PENDING)).isEqualTo(1);
     }
 
     @Test
     void plansThatAreLostAreMadeAgain() {
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         lead();
-        world.log.fail(true);
-        world.service(1);
-        world.time.advance(Duration.ofSeconds(3));
-        assertThat(world.log.ecs().tasks().size()).isZero();
-        world.log.fail(false);
-        world.time.advance(Duration.ofSeconds(3));
+        cluster.log.fail(true);
+        cluster.service(1);
+        cluster.time.advance(Duration.ofSeconds(3));
+        assertThat(cluster.log.ecs().tasks().size()).isZero();
+        cluster.log.fail(false);
+        cluster.time.advance(Duration.ofSeconds(3));
         assertThat(tasks(Status.PENDING)).isEqualTo(1);
     }
 
     @Test
     void aRollOutCompletesOnceItsTasksHaveRunLongEnough() {
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         lead();
-        world.service(2);
-        world.time.advance(Duration.ofMillis(50));
-        obey();
-        world.time.advance(Duration.ofSeconds(30));
+        cluster.service(2);
+        cluster.time.advance(Duration.ofMillis(50));
+        runAgents();
+        cluster.time.advance(Duration.ofSeconds(30));
         assertThat(steady()).isFalse();
-        world.time.advance(Duration.ofSeconds(15));
+        cluster.time.advance(Duration.ofSeconds(15));
         assertThat(steady()).isTrue();
     }
 
@@ -211,64 +216,64 @@ class ControllerRunnerTest {
                 .launchType("EC2")
                 .scale(TaskSet.percent(percent))
                 .build();
-        world.log.apply(new ServiceCommand.CreateTaskSet(
-                World.WEB, world.ids.deployment(), world.definition, spec, List.of(), null, ""));
+        cluster.log.apply(new ServiceCommand.CreateTaskSet(
+                ClusterFixture.WEB, cluster.ids.deployment(), cluster.definition, spec, List.of(), null, ""));
     }
 
     @Test
     void anyLeaderGoesOnWithTaskSets() {
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         var spec = software.amazon.awssdk.services.ecs.model.Service.builder()
                 .deploymentController(d -> d.type("EXTERNAL"))
                 .build();
-        world.log.apply(new ServiceCommand.CreateService(World.WEB, spec, 4, List.of(), null, 0, null, ""));
+        cluster.log.apply(new ServiceCommand.CreateService(ClusterFixture.WEB, spec, 4, List.of(), null, 0, null, ""));
         lead();
         taskSet(100);
-        world.time.advance(Duration.ofMillis(50));
+        cluster.time.advance(Duration.ofMillis(50));
         assertThat(tasks(Status.PENDING)).isEqualTo(4);
-        world.log.become(new Role(1, "n2", false));
+        cluster.log.become(new Role(1, "n2", false));
         taskSet(50);
-        obey();
-        world.time.advance(Duration.ofMinutes(1));
+        runAgents();
+        cluster.time.advance(Duration.ofMinutes(1));
         assertThat(tasks(Status.PENDING)).isZero();
-        world.log.become(new Role(2, "n1", true));
-        world.time.advance(Duration.ofMillis(50));
+        cluster.log.become(new Role(2, "n1", true));
+        cluster.time.advance(Duration.ofMillis(50));
         assertThat(tasks(Status.PENDING)).isEqualTo(2);
-        obey();
-        world.time.advance(Duration.ofSeconds(1));
+        runAgents();
+        cluster.time.advance(Duration.ofSeconds(1));
         assertThat(steady()).isTrue();
     }
 
     private boolean steady() {
-        return world.log.ecs().servicesOf(World.CLUSTER).allMatch(Service::steady);
+        return cluster.log.ecs().servicesOf(ClusterFixture.CLUSTER).allMatch(Service::steady);
     }
 
     @Test
     void deadlinesPassWithoutAnybodyWriting() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
         lead();
-        TaskId task = world.run(worker);
-        world.observe(task, Status.STOPPED);
-        world.time.advance(Duration.ofMinutes(61));
-        assertThat(world.log.ecs().tasks().get(task)).isNull();
+        TaskId task = cluster.run(worker);
+        cluster.observe(task, Status.STOPPED);
+        cluster.time.advance(Duration.ofMinutes(61));
+        assertThat(cluster.log.ecs().tasks().get(task)).isNull();
     }
 
     @Test
     void theLeadersConfigurationBecomesTheInstallationsPolicyOnce() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
         policy = new Policy(Duration.ofHours(2).toMillis());
-        duties = duties(world.log, ControllerRunnerTest::realm);
+        runner = runner(cluster.log, ControllerRunnerTest::identity);
         lead();
-        assertThat(world.log.ecs().policy()).isEqualTo(policy);
-        TaskId task = world.run(worker);
-        world.observe(task, Status.STOPPED);
-        world.time.advance(Duration.ofMinutes(119));
-        assertThat(world.log.ecs().tasks().get(task)).isNotNull();
-        world.time.advance(Duration.ofMinutes(2));
-        assertThat(world.log.ecs().tasks().get(task)).isNull();
-        assertThat(world.log.applied().stream().filter(Command.SetPolicy.class::isInstance))
+        assertThat(cluster.log.ecs().policy()).isEqualTo(policy);
+        TaskId task = cluster.run(worker);
+        cluster.observe(task, Status.STOPPED);
+        cluster.time.advance(Duration.ofMinutes(119));
+        assertThat(cluster.log.ecs().tasks().get(task)).isNotNull();
+        cluster.time.advance(Duration.ofMinutes(2));
+        assertThat(cluster.log.ecs().tasks().get(task)).isNull();
+        assertThat(cluster.log.applied().stream().filter(Command.SetPolicy.class::isInstance))
                 .hasSize(1);
     }
 
@@ -277,41 +282,41 @@ class ControllerRunnerTest {
         known = 3;
         common = CompletableFuture.completedFuture(3);
         policy = new Policy(Duration.ofHours(2).toMillis());
-        duties = duties(world.log, ControllerRunnerTest::realm);
+        runner = runner(cluster.log, ControllerRunnerTest::identity);
         lead();
-        world.time.advance(Duration.ofSeconds(12));
+        cluster.time.advance(Duration.ofSeconds(12));
 
-        var _ = world.log.submit(new Command.SetPolicy(Policy.DEFAULT.withTrafficEncryption(true)));
-        world.time.advance(Duration.ofSeconds(12));
+        var _ = cluster.log.submit(new Command.SetPolicy(Policy.DEFAULT.withTrafficEncryption(true)));
+        cluster.time.advance(Duration.ofSeconds(12));
 
-        assertThat(world.log.ecs().policy()).isEqualTo(policy.withTrafficEncryption(true));
+        assertThat(cluster.log.ecs().policy()).isEqualTo(policy.withTrafficEncryption(true));
     }
 
     @Test
     void aPolicyThatIsLostIsProposedAgain() {
         policy = new Policy(Duration.ofDays(2).toMillis());
-        duties = duties(world.log, ControllerRunnerTest::realm);
-        world.log.fail(true);
+        runner = runner(cluster.log, ControllerRunnerTest::identity);
+        cluster.log.fail(true);
         lead();
-        world.time.advance(Duration.ofSeconds(1));
-        assertThat(world.log.ecs().policy()).isEqualTo(Policy.DEFAULT);
-        world.log.fail(false);
-        world.time.advance(Duration.ofSeconds(6));
-        assertThat(world.log.ecs().policy()).isEqualTo(policy);
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(cluster.log.ecs().policy()).isEqualTo(Policy.DEFAULT);
+        cluster.log.fail(false);
+        cluster.time.advance(Duration.ofSeconds(6));
+        assertThat(cluster.log.ecs().policy()).isEqualTo(policy);
     }
 
     @Test
     void aSessionWithoutHeartbeatsEndsAndOneWithThemDoesNot() {
-        WorkerId silent = world.worker();
-        world.connect(silent);
-        WorkerId responsive = world.worker();
-        long session = world.connect(responsive);
+        WorkerId silent = cluster.worker();
+        cluster.connect(silent);
+        WorkerId responsive = cluster.worker();
+        long session = cluster.connect(responsive);
         lead();
         for (int i = 0; i < 30; i++) {
-            world.live.heartbeats(Map.of(responsive, new Heartbeat(session, "n1", world.time.nowMillis())));
-            world.time.advance(Duration.ofSeconds(1));
+            cluster.live.heartbeats(Map.of(responsive, new Heartbeat(session, "n1", cluster.time.nowMillis())));
+            cluster.time.advance(Duration.ofSeconds(1));
         }
-        var workers = world.log.ecs().workers();
+        var workers = cluster.log.ecs().workers();
         assertThat(workers.get(silent)).matches(row -> row != null && !row.connected());
         assertThat(workers.get(responsive)).matches(row -> row != null && row.connected());
     }
@@ -319,68 +324,68 @@ class ControllerRunnerTest {
     @Test
     void anInstallationIsFoundedOnlyOnce() {
         lead();
-        world.time.advance(Duration.ofMinutes(1));
-        assertThat(world.log.applied().stream().filter(Command.FoundRealm.class::isInstance))
+        cluster.time.advance(Duration.ofMinutes(1));
+        assertThat(cluster.log.applied().stream().filter(Command.FoundRealm.class::isInstance))
                 .hasSize(1);
     }
 
     @Test
     void aFoundingThatFailsIsTriedAgain() {
-        var log = new VirtualLog(world.time);
+        var log = new VirtualLog(cluster.time);
         var asked = new AtomicInteger();
-        duties(log, () -> {
+        runner(log, () -> {
                     if (asked.incrementAndGet() == 1) {
                         throw new IllegalStateException("disk full");
                     }
                     return new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"));
                 })
                 .start();
-        assertThatThrownBy(world.time::settle).hasMessage("disk full");
-        world.time.advance(Duration.ofSeconds(6));
+        assertThatThrownBy(cluster.time::settle).hasMessage("disk full");
+        cluster.time.advance(Duration.ofSeconds(6));
         assertThat(log.ecs().realm()).isNotNull();
     }
 
     @Test
     void aRoleThatIsOverAlreadyIsNotTakenUp() {
-        world.log.become(new Role(1, "n2", false));
+        cluster.log.become(new Role(1, "n2", false));
         lead();
-        world.connect(world.worker());
-        world.service(1);
-        int before = world.log.applied().size();
-        world.log.become(new Role(2, "n1", true));
-        world.log.become(new Role(3, "n2", false));
-        world.time.advance(Duration.ofSeconds(1));
-        assertThat(world.log.applied()).hasSize(before);
+        cluster.connect(cluster.worker());
+        cluster.service(1);
+        int before = cluster.log.applied().size();
+        cluster.log.become(new Role(2, "n1", true));
+        cluster.log.become(new Role(3, "n2", false));
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(cluster.log.applied()).hasSize(before);
     }
 
     @Test
     void withoutTheLiveStoreNoSessionEnds() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
-        world.live.setJoined(false);
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
+        cluster.live.setJoined(false);
         lead();
-        world.time.advance(Duration.ofMinutes(5));
-        assertThat(world.log.ecs().workers().get(worker)).matches(row -> row != null && row.connected());
-        world.live.setJoined(true);
-        world.time.advance(Duration.ofSeconds(30));
-        assertThat(world.log.ecs().workers().get(worker)).matches(row -> row != null && !row.connected());
+        cluster.time.advance(Duration.ofMinutes(5));
+        assertThat(cluster.log.ecs().workers().get(worker)).matches(row -> row != null && row.connected());
+        cluster.live.setJoined(true);
+        cluster.time.advance(Duration.ofSeconds(30));
+        assertThat(cluster.log.ecs().workers().get(worker)).matches(row -> row != null && !row.connected());
     }
 
     @Test
     void theFeatureLevelRisesOnceAllNodesKnowIt() {
         known = 3;
         common = CompletableFuture.failedFuture(new LogUnavailable("n3 is away"));
-        duties = duties(world.log, ControllerRunnerTest::realm);
+        runner = runner(cluster.log, ControllerRunnerTest::identity);
         lead();
-        world.time.advance(Duration.ofSeconds(20));
-        assertThat(world.log.ecs().level()).isEqualTo(1);
+        cluster.time.advance(Duration.ofSeconds(20));
+        assertThat(cluster.log.ecs().level()).isEqualTo(1);
 
         common = CompletableFuture.completedFuture(2);
-        world.time.advance(Duration.ofSeconds(6));
-        assertThat(world.log.ecs().level()).as("n3 knows 2").isEqualTo(2);
+        cluster.time.advance(Duration.ofSeconds(6));
+        assertThat(cluster.log.ecs().level()).as("n3 knows 2").isEqualTo(2);
 
         common = CompletableFuture.completedFuture(1);
-        world.time.advance(Duration.ofSeconds(6));
-        assertThat(world.log.ecs().level()).as("never lowered").isEqualTo(2);
+        cluster.time.advance(Duration.ofSeconds(6));
+        assertThat(cluster.log.ecs().level()).as("never lowered").isEqualTo(2);
     }
 }

@@ -7,7 +7,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
@@ -18,34 +18,34 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when the leader declares silent workers lost, with clock jumps, pauses and outages. */
 class FailureDetectorTest {
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
     private long aheadMillis;
     private long aheadNanos;
     private final Clock clock = new Clock() {
         @Override
         public long nowMillis() {
-            return world.time.nowMillis() + aheadMillis;
+            return cluster.time.nowMillis() + aheadMillis;
         }
 
         @Override
         public long nanoTime() {
-            return world.time.nanoTime() + aheadNanos;
+            return cluster.time.nanoTime() + aheadNanos;
         }
     };
-    private final FailureDetector patrol = new FailureDetector(world.log, world.log, clock, world.time);
+    private final FailureDetector detector = new FailureDetector(cluster.log, cluster.log, clock, cluster.time);
 
     private WorkerId worker() {
-        WorkerId id = world.ids.worker();
+        WorkerId id = cluster.ids.worker();
         register(id, false, Map.of("gantry.capability.lease", ""));
-        world.connect(id);
+        cluster.connect(id);
         return id;
     }
 
     private void register(WorkerId id, boolean again, Map<String, String> attributes) {
-        world.log.apply(new InstanceCommand.RegisterWorker(
+        cluster.log.apply(new InstanceCommand.RegisterWorker(
                 id,
                 again,
-                World.CLUSTER,
+                ClusterFixture.CLUSTER,
                 attributes,
                 List.of(),
                 new Resources(4096, 4096),
@@ -63,27 +63,28 @@ class FailureDetectorTest {
     }
 
     private void silence(WorkerId worker, long silentMillis) {
-        world.log.apply(new InstanceCommand.DisconnectWorker(worker, row(worker).session(), silentMillis));
+        cluster.log.apply(
+                new InstanceCommand.DisconnectWorker(worker, row(worker).session(), silentMillis));
     }
 
     private Worker row(WorkerId id) {
-        Worker row = world.log.ecs().workers().get(id);
+        Worker row = cluster.log.ecs().workers().get(id);
         assertThat(row).isNotNull();
         return java.util.Objects.requireNonNull(row);
     }
 
     private long lost() {
-        return world.log.ecs().workers().values().filter(Worker::lost).count();
+        return cluster.log.ecs().workers().values().filter(Worker::lost).count();
     }
 
     private void pass(int seconds) {
-        world.time.advance(Duration.ofSeconds(seconds));
+        cluster.time.advance(Duration.ofSeconds(seconds));
     }
 
     @Test
     void aWorkerIsLostAMinuteAfterItWasHeardLast() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(5);
         silence(all.getFirst(), 15_000);
         pass(44);
@@ -95,12 +96,12 @@ class FailureDetectorTest {
 
     /** Its new process has registered after 100 s, and has not connected yet. */
     private WorkerId slowlyRestartingWorker() {
-        world.log.apply(new Command.RaiseLevel(3));
+        cluster.log.apply(new Command.RaiseLevel(3));
         WorkerId worker = workers(4).getFirst();
-        patrol.start();
+        detector.start();
         register(worker, true, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
         // The old process connects once more before it exits.
-        world.connect(worker);
+        cluster.connect(worker);
         silence(worker, 0);
         pass(100);
         register(worker, true, Map.of("gantry.capability.lease", ""));
@@ -119,7 +120,7 @@ class FailureDetectorTest {
     @Test
     void aNewLeaderKnowsOfARestart() {
         slowlyRestartingWorker();
-        patrol.start();
+        detector.start();
         pass(298);
         assertThat(lost()).isZero();
         pass(5);
@@ -129,7 +130,7 @@ class FailureDetectorTest {
     @Test
     void aCompletedRestartGivesNoExtraTimeLater() {
         WorkerId worker = slowlyRestartingWorker();
-        world.connect(worker);
+        cluster.connect(worker);
         silence(worker, 0);
         pass(63);
         assertThat(lost()).isEqualTo(1);
@@ -139,9 +140,9 @@ class FailureDetectorTest {
     void aNewLeaderGivesEverybodyTheFullTime() {
         List<WorkerId> all = workers(4);
         silence(all.getFirst(), 15_000);
-        patrol.start();
+        detector.start();
         pass(50);
-        patrol.start();
+        detector.start();
         pass(59);
         assertThat(lost()).isZero();
         pass(4);
@@ -151,7 +152,7 @@ class FailureDetectorTest {
     @Test
     void aClockThatIsSetAheadMakesNobodyLost() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
         pass(2);
@@ -165,7 +166,7 @@ class FailureDetectorTest {
     @Test
     void thePauseOfALeaderMakesNobodyLost() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
         pass(2);
@@ -177,24 +178,24 @@ class FailureDetectorTest {
     @Test
     void anOutageOfTheQuorumDelaysWhatIsDeclared() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
-        world.log.fail(true);
+        cluster.log.fail(true);
         pass(120);
         assertThat(lost()).isZero();
-        world.log.fail(false);
+        cluster.log.fail(false);
         pass(3);
         assertThat(lost()).isEqualTo(1);
     }
 
     /** The first of four workers is lost after 10 s; the node has led for a while. */
     private WorkerId quicklyLostWorker() {
-        world.log.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 10_000, false)));
+        cluster.log.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 10_000, false)));
         WorkerId worker = workers(4).getFirst();
-        var grace = new ReconnectGrace(world.log, clock, world.time);
+        var grace = new ReconnectGrace(cluster.log, clock, cluster.time);
         grace.start();
-        new FailureDetector(world.log, world.log, clock, world.time, grace::covers).start();
+        new FailureDetector(cluster.log, cluster.log, clock, cluster.time, grace::covers).start();
         pass(120);
         return worker;
     }
@@ -222,11 +223,11 @@ class FailureDetectorTest {
     @Test
     void aWorkerThatIsBackBeginsAnew() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
         pass(50);
-        world.connect(all.getFirst());
+        cluster.connect(all.getFirst());
         silence(all.getFirst(), 0);
         pass(50);
         assertThat(lost()).isZero();
@@ -235,14 +236,14 @@ class FailureDetectorTest {
     @Test
     void ofManySilentWorkersOnlyAFewGoAMinute() {
         List<WorkerId> all = workers(20);
-        patrol.start();
+        detector.start();
         pass(2);
         all.subList(0, 10).forEach(each -> silence(each, 0));
         pass(65);
         assertThat(lost()).as("a tenth a minute").isEqualTo(2);
         pass(60);
         assertThat(lost()).isEqualTo(4);
-        all.subList(5, 10).forEach(world::connect);
+        all.subList(5, 10).forEach(cluster::connect);
         pass(120);
         assertThat(lost()).as("few enough are silent now").isEqualTo(5);
     }
@@ -250,7 +251,7 @@ class FailureDetectorTest {
     @Test
     void aFewSilentWorkersGoAtOnce() {
         List<WorkerId> all = workers(20);
-        patrol.start();
+        detector.start();
         pass(2);
         all.subList(0, 6).forEach(each -> silence(each, 0));
         pass(65);
@@ -260,12 +261,12 @@ class FailureDetectorTest {
     @Test
     void oneOfTwoWorkersDoesNotWaitBecauseTheOtherWasLostBefore() {
         List<WorkerId> all = workers(2);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
         pass(65);
         assertThat(row(all.getFirst()).lost()).isTrue();
-        world.connect(all.getFirst());
+        cluster.connect(all.getFirst());
         silence(all.getLast(), 50_000);
         pass(15);
         assertThat(row(all.getLast()).lost()).isTrue();
@@ -274,10 +275,10 @@ class FailureDetectorTest {
     @Test
     void whoDoesNotLeadDeclaresNothing() {
         List<WorkerId> all = workers(4);
-        patrol.start();
+        detector.start();
         pass(2);
         silence(all.getFirst(), 0);
-        patrol.stop();
+        detector.stop();
         pass(120);
         assertThat(lost()).isZero();
     }

@@ -12,7 +12,7 @@ import io.gantry.control.kernel.leader.PolicyKeeper;
 import io.gantry.control.kernel.log.Replica.Role;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -56,7 +56,7 @@ class HookLoopTest {
             .map(DeploymentLifecycleHookStage::fromValue)
             .toList();
 
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
     private final List<JsonNode> calls = new ArrayList<>();
     private final List<URI> called = new ArrayList<>();
     private Function<JsonNode, CompletableFuture<Webhooks.Answer>> hook = _ -> answer("{\"hookStatus\":\"SUCCEEDED\"}");
@@ -76,36 +76,36 @@ class HookLoopTest {
         };
         var targets = new HookTargets(Map.of("check", URI.create("http://functions/check")));
         new ControllerRunner(
-                        world.log,
-                        world.time,
+                        cluster.log,
+                        cluster.time,
                         new Founding(
-                                world.log,
+                                cluster.log,
                                 () -> new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"))),
-                        new DeadlineClock(world.log, world.time, world.time),
-                        new PolicyKeeper(world.log, Policy.DEFAULT),
-                        new LevelKeeper(world.log, 1, () -> CompletableFuture.completedFuture(1)),
+                        new DeadlineClock(cluster.log, cluster.time, cluster.time),
+                        new PolicyKeeper(cluster.log, Policy.DEFAULT),
+                        new LevelKeeper(cluster.log, 1, () -> CompletableFuture.completedFuture(1)),
                         List.of(new EcsControllers(
-                                new ServiceLoop(world.log, world.log, world.time, world.ids, world.random),
-                                new SessionMonitor(world.log, world.log, world.live, world.time, world.time),
-                                new FailureDetector(world.log, world.log, world.time, world.time),
+                                new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random),
+                                new SessionMonitor(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time),
+                                new FailureDetector(cluster.log, cluster.log, cluster.time, cluster.time),
                                 new HookLoop(
-                                        world.log,
-                                        world.log,
-                                        world.time,
+                                        cluster.log,
+                                        cluster.log,
+                                        cluster.time,
                                         webhooks,
                                         targets,
-                                        new Authorizer(world.log, world.time, List.of())),
-                                new JobLoop(world.log, world.log, world.time, world.random))))
+                                        new Authorizer(cluster.log, cluster.time, List.of())),
+                                new JobLoop(cluster.log, cluster.log, cluster.time, cluster.random))))
                 .start();
     }
 
     private Service service() {
-        return Check.present(world.log.ecs().services().get(World.WEB), World.WEB);
+        return Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), ClusterFixture.WEB);
     }
 
     private ServiceDeployment row() {
-        var key = ServiceDeployment.Key.of(new ServiceRevision.Key(World.WEB, green));
-        return Check.present(world.log.ecs().releases().deployments().get(key), key);
+        var key = ServiceDeployment.Key.of(new ServiceRevision.Key(ClusterFixture.WEB, green));
+        return Check.present(cluster.log.ecs().releases().deployments().get(key), key);
     }
 
     private Staging staging() {
@@ -113,10 +113,10 @@ class HookLoopTest {
     }
 
     private void begin(DeploymentStrategy strategy, String target) {
-        world.connect(world.worker());
-        world.live.setJoined(true);
+        cluster.connect(cluster.worker());
+        cluster.live.setJoined(true);
         lead();
-        world.service(2);
+        cluster.service(2);
         run(Duration.ofMinutes(2));
         blue = service().primary().number();
         var hook = DeploymentLifecycleHook.builder()
@@ -133,15 +133,15 @@ class HookLoopTest {
                 .canaryConfiguration(c -> c.canaryPercent(5.0).canaryBakeTimeInMinutes(1))
                 .lifecycleHooks(hook)
                 .build();
-        green = world.ids.deployment();
-        world.log.apply(new ServiceCommand.UpdateService(
-                World.WEB,
+        green = cluster.ids.deployment();
+        cluster.log.apply(new ServiceCommand.UpdateService(
+                ClusterFixture.WEB,
                 service().version(),
                 service().spec().toBuilder()
                         .deploymentConfiguration(configuration)
                         .build(),
                 2,
-                world.definition,
+                cluster.definition,
                 green));
     }
 
@@ -152,25 +152,25 @@ class HookLoopTest {
     }
 
     private void second() {
-        world.log
+        cluster.log
                 .ecs()
                 .tasks()
                 .values()
                 .filter(task -> task.alive() && (!task.wanted() || task.last() == Status.PENDING))
                 .toList()
-                .forEach(this::obey);
-        world.log
+                .forEach(this::runAgent);
+        cluster.log
                 .ecs()
                 .workers()
                 .values()
                 .filter(worker -> !worker.connected())
                 .toList()
-                .forEach(worker -> world.connect(worker.id()));
-        world.time.advance(Duration.ofSeconds(1));
+                .forEach(worker -> cluster.connect(worker.id()));
+        cluster.time.advance(Duration.ofSeconds(1));
     }
 
-    private void obey(Task task) {
-        world.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED);
+    private void runAgent(Task task) {
+        cluster.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED);
     }
 
     private void finish() {
@@ -277,7 +277,7 @@ class HookLoopTest {
     void leadersThatChangeInTheMiddleOfAStageChangeNothing(DeploymentStrategy strategy, Stage stage) {
         hook = _ -> {
             var later = new CompletableFuture<Webhooks.Answer>();
-            world.time.after(
+            cluster.time.after(
                     Duration.ofSeconds(5),
                     () -> later.complete(new Webhooks.Answer(200, "{\"hookStatus\":\"SUCCEEDED\"}")));
             return later;
@@ -288,9 +288,9 @@ class HookLoopTest {
         }
         assertThat(staging().stage()).isEqualTo(stage);
         for (int i = 0; i < 2; i++) {
-            world.log.become(new Role(++term, "n2", false));
+            cluster.log.become(new Role(++term, "n2", false));
             run(Duration.ofSeconds(2));
-            world.log.become(new Role(++term, "n1", true));
+            cluster.log.become(new Role(++term, "n1", true));
             run(Duration.ofSeconds(2));
         }
         finish();

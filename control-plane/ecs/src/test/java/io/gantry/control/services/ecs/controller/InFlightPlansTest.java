@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
@@ -20,22 +20,23 @@ class InFlightPlansTest {
     /** So many tasks fit on a machine. */
     private static final int ROOM = 16;
 
-    private static final ServiceKey A = new ServiceKey(World.CLUSTER, "a");
-    private static final ServiceKey B = new ServiceKey(World.CLUSTER, "b");
-    private static final ServiceKey C = new ServiceKey(World.CLUSTER, "c");
+    private static final ServiceKey A = new ServiceKey(ClusterFixture.CLUSTER, "a");
+    private static final ServiceKey B = new ServiceKey(ClusterFixture.CLUSTER, "b");
+    private static final ServiceKey C = new ServiceKey(ClusterFixture.CLUSTER, "c");
 
-    private final World world = new World();
-    private final ServiceLoop loop = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final ServiceLoop loop =
+            new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random);
 
     @BeforeEach
     void lead() {
-        world.log.addListener(new Notices(() -> loop));
+        cluster.log.addListener(new DirtyKeyListener(() -> loop));
         loop.start();
     }
 
     /** Wants to fill the machine that has the least room. */
     private void create(ServiceKey key, int tasks) {
-        world.log.apply(new ServiceCommand.CreateService(
+        cluster.log.apply(new ServiceCommand.CreateService(
                 key,
                 Service.builder()
                         .serviceName(key.name())
@@ -46,31 +47,31 @@ class InFlightPlansTest {
                         .build(),
                 tasks,
                 List.of(),
-                world.definition,
-                world.ids.deployment(),
+                cluster.definition,
+                cluster.ids.deployment(),
                 null,
                 ""));
     }
 
     private WorkerId machine() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
         return worker;
     }
 
     private long tasksOf(ServiceKey key) {
-        return world.log.ecs().aliveOf(key).filter(Task::wanted).count();
+        return cluster.log.ecs().aliveOf(key).filter(Task::wanted).count();
     }
 
     @Test
     void plansLeaveEachOtherTheirPlaces() {
-        world.run(machine());
+        cluster.run(machine());
         machine();
         machine();
         List.of(A, B, C).forEach(key -> create(key, ROOM - 1));
-        world.time.advance(Duration.ofMillis(100));
+        cluster.time.advance(Duration.ofMillis(100));
         assertThat(List.of(tasksOf(A), tasksOf(B), tasksOf(C))).containsOnly(ROOM - 1L);
-        assertThat(world.log.applied().stream().filter(CommitPlan.class::isInstance))
+        assertThat(cluster.log.applied().stream().filter(CommitPlan.class::isInstance))
                 .as("none had to be made again")
                 .hasSize(3);
     }
@@ -80,9 +81,9 @@ class InFlightPlansTest {
         machine();
         create(A, ROOM - 4);
         create(B, ROOM - 4);
-        world.time.advance(Duration.ofMillis(100));
+        cluster.time.advance(Duration.ofMillis(100));
         assertThat(tasksOf(A) + tasksOf(B)).isEqualTo(ROOM);
-        assertThat(world.log.ecs().services().values())
+        assertThat(cluster.log.ecs().services().values())
                 .as("one of them says what it lacks")
                 .filteredOn(each ->
                         each.events().stream().anyMatch(event -> event.message().contains("unable")))

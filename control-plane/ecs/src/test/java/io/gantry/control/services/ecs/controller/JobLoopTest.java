@@ -15,7 +15,7 @@ import io.gantry.control.kernel.log.Replica.Role;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.PlaceJobs;
@@ -34,42 +34,42 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Tests the leader's loop that places waiting jobs. */
 class JobLoopTest {
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
 
     private void lead() {
         new ControllerRunner(
-                        world.log,
-                        world.time,
+                        cluster.log,
+                        cluster.time,
                         new Founding(
-                                world.log,
+                                cluster.log,
                                 () -> new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"))),
-                        new DeadlineClock(world.log, world.time, world.time),
-                        new PolicyKeeper(world.log, Policy.DEFAULT),
-                        new LevelKeeper(world.log, 1, () -> CompletableFuture.completedFuture(1)),
+                        new DeadlineClock(cluster.log, cluster.time, cluster.time),
+                        new PolicyKeeper(cluster.log, Policy.DEFAULT),
+                        new LevelKeeper(cluster.log, 1, () -> CompletableFuture.completedFuture(1)),
                         List.of(new EcsControllers(
-                                new ServiceLoop(world.log, world.log, world.time, world.ids, world.random),
-                                new SessionMonitor(world.log, world.log, world.live, world.time, world.time),
-                                new FailureDetector(world.log, world.log, world.time, world.time),
+                                new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random),
+                                new SessionMonitor(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time),
+                                new FailureDetector(cluster.log, cluster.log, cluster.time, cluster.time),
                                 new HookLoop(
-                                        world.log,
-                                        world.log,
-                                        world.time,
+                                        cluster.log,
+                                        cluster.log,
+                                        cluster.time,
                                         (_, _) -> new CompletableFuture<>(),
                                         new HookTargets(Map.of()),
-                                        new Authorizer(world.log, world.time, List.of())),
-                                new JobLoop(world.log, world.log, world.time, world.random))))
+                                        new Authorizer(cluster.log, cluster.time, List.of())),
+                                new JobLoop(cluster.log, cluster.log, cluster.time, cluster.random))))
                 .start();
         pass(50);
     }
 
     private void pass(long millis) {
-        world.time.advance(Duration.ofMillis(millis));
+        cluster.time.advance(Duration.ofMillis(millis));
     }
 
     private List<TaskId> run(int count, int memoryMib, String key, String value) {
-        var row = Check.present(world.log.ecs().taskDefinitions().get(world.definition), world.definition);
+        var row = Check.present(cluster.log.ecs().taskDefinitions().get(cluster.definition), cluster.definition);
         var ask = new Job.Ask(
-                world.definition,
+                cluster.definition,
                 new Footprint(new Resources(64, memoryMib), List.of(), List.of()),
                 "g",
                 null,
@@ -80,11 +80,11 @@ class JobLoopTest {
                 List.of(),
                 List.of());
         List<TaskCommand.Newcomer> newcomers = Stream.generate(() ->
-                        new TaskCommand.Newcomer(world.ids.task(), Launches.containers(row, world.ids), null, null))
+                        new TaskCommand.Newcomer(cluster.ids.task(), Launches.containers(row, cluster.ids), null, null))
                 .limit(count)
                 .toList();
-        Reply reply = world.log
-                .apply(new TaskCommand.RunJobs(World.CLUSTER, ask, null, "", false, newcomers))
+        Reply reply = cluster.log
+                .apply(new TaskCommand.RunJobs(ClusterFixture.CLUSTER, ask, null, "", false, newcomers))
                 .reply();
         return ((EcsReply.Started) reply).started().stream().sorted().toList();
     }
@@ -94,11 +94,13 @@ class JobLoopTest {
     }
 
     private boolean isPlaced(TaskId task) {
-        return world.log.ecs().tasks().get(task) != null;
+        return cluster.log.ecs().tasks().get(task) != null;
     }
 
     private long proposals() {
-        return world.log.applied().stream().filter(PlaceJobs.class::isInstance).count();
+        return cluster.log.applied().stream()
+                .filter(PlaceJobs.class::isInstance)
+                .count();
     }
 
     @Test
@@ -107,7 +109,7 @@ class JobLoopTest {
         List<TaskId> tasks = waiting(3, 64);
         pass(60_000);
         assertThat(proposals()).isZero();
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         pass(20);
         assertThat(tasks).allMatch(this::isPlaced);
         assertThat(proposals()).isEqualTo(1);
@@ -116,27 +118,27 @@ class JobLoopTest {
     @Test
     void whatWaitsIsPlacedAsSoonAsAnotherTaskStops() {
         lead();
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         List<TaskId> tasks = waiting(2, 4096);
         pass(20);
         assertThat(isPlaced(tasks.getFirst())).isTrue();
         assertThat(isPlaced(tasks.getLast())).isFalse();
-        world.observe(tasks.getFirst(), Status.RUNNING);
+        cluster.observe(tasks.getFirst(), Status.RUNNING);
         pass(5_000);
-        world.observe(tasks.getFirst(), Status.STOPPED);
+        cluster.observe(tasks.getFirst(), Status.STOPPED);
         pass(20);
         assertThat(isPlaced(tasks.getLast())).isTrue();
     }
 
     @Test
     void aNewLeaderPlacesWhatTheOldOneLeft() {
-        world.log.become(new Role(1, "n2", false));
+        cluster.log.become(new Role(1, "n2", false));
         lead();
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         List<TaskId> tasks = waiting(1, 64);
         pass(60_000);
         assertThat(isPlaced(tasks.getFirst())).isFalse();
-        world.log.become(new Role(2, "n1", true));
+        cluster.log.become(new Role(2, "n1", true));
         pass(50);
         assertThat(isPlaced(tasks.getFirst())).isTrue();
     }
@@ -144,12 +146,12 @@ class JobLoopTest {
     @Test
     void aProposalThatIsLostIsMadeAgain() {
         lead();
-        world.connect(world.worker());
-        world.log.fail(true);
+        cluster.connect(cluster.worker());
+        cluster.log.fail(true);
         List<TaskId> tasks = waiting(1, 64);
         pass(3_000);
         assertThat(isPlaced(tasks.getFirst())).isFalse();
-        world.log.fail(false);
+        cluster.log.fail(false);
         pass(3_000);
         assertThat(isPlaced(tasks.getFirst())).isTrue();
     }
@@ -157,14 +159,14 @@ class JobLoopTest {
     @Test
     void aQueueGoesOnByItselfUntilItIsEmpty() {
         lead();
-        world.connect(world.worker());
+        cluster.connect(cluster.worker());
         List<TaskId> tasks = run(10, 64, "gantry:queue", "etl:2");
         for (int i = 0; i < 10; i++) {
             pass(20);
-            List<Task> alive = world.log.ecs().aliveIn(World.CLUSTER).toList();
+            List<Task> alive = cluster.log.ecs().aliveIn(ClusterFixture.CLUSTER).toList();
             assertThat(alive).extracting(Task::id).hasSizeBetween(1, 2);
             assertThat(alive.getFirst().id()).isEqualTo(tasks.get(i));
-            world.observe(tasks.get(i), Status.STOPPED);
+            cluster.observe(tasks.get(i), Status.STOPPED);
         }
         assertThat(tasks).allMatch(this::isPlaced);
     }
@@ -176,11 +178,11 @@ class JobLoopTest {
             waiting(10, 1 + i);
         }
         for (int i = 0; i < 10; i++) {
-            world.connect(world.worker());
+            cluster.connect(cluster.worker());
         }
         pass(1_000);
-        assertThat(world.log.ecs().jobs().waitingIn(World.CLUSTER)).isEmpty();
-        assertThat(world.log.applied())
+        assertThat(cluster.log.ecs().jobs().waitingIn(ClusterFixture.CLUSTER)).isEmpty();
+        assertThat(cluster.log.applied())
                 .filteredOn(PlaceJobs.class::isInstance)
                 .allMatch(each -> ((PlaceJobs) each).placings().size() <= 64);
     }

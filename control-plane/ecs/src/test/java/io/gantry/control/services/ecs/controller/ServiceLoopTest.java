@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -17,48 +17,52 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 class ServiceLoopTest {
-    private static final ServiceKey LARGE = new ServiceKey(World.CLUSTER, "large");
+    private static final ServiceKey LARGE = new ServiceKey(ClusterFixture.CLUSTER, "large");
     private static final int TASKS = 1_600;
     private static final int TASKS_OF_A_MACHINE = 16;
 
-    private final World world = new World();
-    private final ServiceLoop loop = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final ServiceLoop loop =
+            new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random);
 
     private long alive() {
-        return world.log.ecs().aliveOf(LARGE).filter(Task::wanted).count();
+        return cluster.log.ecs().aliveOf(LARGE).filter(Task::wanted).count();
     }
 
     private void pass(int millis) {
-        world.time.advance(Duration.ofMillis(millis));
+        cluster.time.advance(Duration.ofMillis(millis));
     }
 
     @Test
     void aHealthCheckFromBeforeAnOutageReplacesNothingButMissingTasksAreStarted() {
-        world.connect(world.worker());
-        var afterOutage = new ServiceLoop(world.log, world.log, world.time, world.ids, world.random, _ -> true);
-        world.log.addListener(new Notices(() -> afterOutage));
+        cluster.connect(cluster.worker());
+        var afterOutage =
+                new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random, _ -> true);
+        cluster.log.addListener(new DirtyKeyListener(() -> afterOutage));
         afterOutage.start();
-        world.log.apply(new ServiceCommand.CreateService(
+        cluster.log.apply(new ServiceCommand.CreateService(
                 LARGE,
                 Service.builder().serviceName("large").build(),
                 2,
                 List.of(),
-                world.definition,
-                world.ids.deployment(),
+                cluster.definition,
+                cluster.ids.deployment(),
                 null,
                 ""));
         pass(1_000);
-        List<TaskId> tasks = world.log.ecs().aliveOf(LARGE).map(Task::id).toList();
-        tasks.forEach(task -> world.observe(task, Status.RUNNING));
+        List<TaskId> tasks = cluster.log.ecs().aliveOf(LARGE).map(Task::id).toList();
+        tasks.forEach(task -> cluster.observe(task, Status.RUNNING));
         var failing = new ContainerSeen("main", null, null, null, null, null, null, Task.Health.UNHEALTHY);
-        world.log.apply(new TaskCommand.ObserveTasks(
+        cluster.log.apply(new TaskCommand.ObserveTasks(
                 List.of(new Observation(tasks.getFirst(), null, null, List.of(failing), 0, 0, 0))));
         pass(10_000);
-        assertThat(world.log.ecs().aliveOf(LARGE)).hasSize(2).anyMatch(task -> task.health() == Task.Health.UNHEALTHY);
+        assertThat(cluster.log.ecs().aliveOf(LARGE))
+                .hasSize(2)
+                .anyMatch(task -> task.health() == Task.Health.UNHEALTHY);
 
-        world.observe(tasks.getLast(), Status.STOPPED);
+        cluster.observe(tasks.getLast(), Status.STOPPED);
         pass(10_000);
-        assertThat(world.log.ecs().aliveOf(LARGE))
+        assertThat(cluster.log.ecs().aliveOf(LARGE))
                 .hasSize(2)
                 .allMatch(Task::wanted)
                 .map(Task::id)
@@ -69,30 +73,30 @@ class ServiceLoopTest {
     @Test
     void aLargeServiceIsLookedAtNowAndThenHoweverOftenItIsTouched() {
         for (int i = 0; i <= TASKS / TASKS_OF_A_MACHINE; i++) {
-            world.connect(world.worker());
+            cluster.connect(cluster.worker());
         }
-        world.log.addListener(new Notices(() -> loop));
+        cluster.log.addListener(new DirtyKeyListener(() -> loop));
         loop.start();
-        world.log.apply(new ServiceCommand.CreateService(
+        cluster.log.apply(new ServiceCommand.CreateService(
                 LARGE,
                 Service.builder().serviceName("large").build(),
                 TASKS,
                 List.of(),
-                world.definition,
-                world.ids.deployment(),
+                cluster.definition,
+                cluster.ids.deployment(),
                 null,
                 ""));
         pass(1_000);
-        List<TaskId> tasks = world.log.ecs().aliveOf(LARGE).map(Task::id).toList();
+        List<TaskId> tasks = cluster.log.ecs().aliveOf(LARGE).map(Task::id).toList();
         assertThat(tasks).hasSize(TASKS);
-        world.observe(tasks.getFirst(), Status.RUNNING);
-        world.observe(tasks.getLast(), Status.RUNNING);
+        cluster.observe(tasks.getFirst(), Status.RUNNING);
+        cluster.observe(tasks.getLast(), Status.RUNNING);
         pass(1_000);
 
-        world.observe(tasks.getFirst(), Status.STOPPED);
+        cluster.observe(tasks.getFirst(), Status.STOPPED);
         pass(8);
         assertThat(alive()).as("the first is replaced at once").isEqualTo(TASKS);
-        world.observe(tasks.getLast(), Status.STOPPED);
+        cluster.observe(tasks.getLast(), Status.STOPPED);
         pass(5);
         assertThat(alive()).as("the other has to wait").isEqualTo(TASKS - 1);
         pass(30);

@@ -31,30 +31,30 @@ class AccountRegionTest {
 
     @Test
     void commandsForHomeMeanHomeHoweverTheyAreSent() {
-        var lab = new Lab(1);
-        lab.apply(new Command.Within(HOME, create("direct")));
-        assertThat(lab.state().clusters().get("direct")).isNotNull();
-        assertThat(lab.state().state().regions().size()).isZero();
+        var fixture = new CoreFixture(1);
+        fixture.apply(new Command.Within(HOME, create("direct")));
+        assertThat(fixture.state().clusters().get("direct")).isNotNull();
+        assertThat(fixture.state().state().regions().size()).isZero();
     }
 
     @Test
     void timeAndRulesAreThoseOfTheInstallation() {
-        var lab = new Lab(1);
-        lab.apply(new Command.Within(THERE, create("other")));
-        lab.apply(new Command.RaiseLevel(7));
-        ClusterState there = lab.state().in(THERE);
+        var fixture = new CoreFixture(1);
+        fixture.apply(new Command.Within(THERE, create("other")));
+        fixture.apply(new Command.RaiseLevel(7));
+        ClusterState there = fixture.state().in(THERE);
         assertThat(there.level()).isEqualTo(7);
-        assertThat(there.nowMillis()).isEqualTo(lab.state().nowMillis());
+        assertThat(there.nowMillis()).isEqualTo(fixture.state().nowMillis());
         assertThat(there.realm()).extracting("region").isEqualTo("eu-west-1");
-        assertThat(lab.state().everywhere()).hasSize(2);
+        assertThat(fixture.state().everywhere()).hasSize(2);
     }
 
     @Test
     void whatIsRefusedLeavesNothingBehind() {
-        var lab = new Lab(1);
-        Reply reply = lab.apply(new Command.Within(THERE, new ClusterCommand.DeleteCluster("none")));
+        var fixture = new CoreFixture(1);
+        Reply reply = fixture.apply(new Command.Within(THERE, new ClusterCommand.DeleteCluster("none")));
         assertThat(reply).isInstanceOf(Reply.Refused.class);
-        assertThat(lab.state().state().regions().size()).isZero();
+        assertThat(fixture.state().state().regions().size()).isZero();
     }
 
     private static Command create(String name) {

@@ -19,10 +19,10 @@ final class DataChannelTest {
     private final Deque<byte[]> toClient = new ArrayDeque<>();
     private final Deque<byte[]> toAgent = new ArrayDeque<>();
     private boolean room = true;
-    private final DataChannel channel = new DataChannel("s-1", "sh", time, new Heard());
+    private final DataChannel channel = new DataChannel("s-1", "sh", time, new RecordingEnds());
     private Plugin plugin = new Plugin(false, toAgent::add);
 
-    private final class Heard implements DataChannel.Ends {
+    private final class RecordingEnds implements DataChannel.Ends {
         @Override
         public void send(byte[] message) {
             toClient.add(message);
@@ -124,7 +124,7 @@ final class DataChannelTest {
         assertThat(channel.over()).as("before the output has been read").isFalse();
         deliver();
         assertThat(plugin.screen()).isEqualTo("bin  dev");
-        assertThat(plugin.lastWord()).isEmpty();
+        assertThat(plugin.closeReason()).isEmpty();
         assertThat(channel.over()).isTrue();
     }
 
@@ -163,7 +163,7 @@ final class DataChannelTest {
         deliver();
         assertThat(heard).containsExactly("typed x");
         assertThat(plugin.unacknowledged()).isZero();
-        assertThat(plugin.lastWord()).isEmpty();
+        assertThat(plugin.closeReason()).isEmpty();
     }
 
     @Test
@@ -230,7 +230,7 @@ final class DataChannelTest {
         channel.finish("The container does not run.");
         channel.connected();
         deliver();
-        assertThat(plugin.lastWord()).isEqualTo("The container does not run.");
+        assertThat(plugin.closeReason()).isEqualTo("The container does not run.");
         assertThat(plugin.sessionType()).isNull();
     }
 }

@@ -34,7 +34,7 @@ public final class Plugin {
     private long expected;
     private long next;
     private @Nullable String sessionType;
-    private @Nullable String lastWord;
+    private @Nullable String closeReason;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Message(String type, long sequence, UUID id, int payloadType, byte[] payload) {}
@@ -69,7 +69,7 @@ public final class Plugin {
             case "acknowledge" ->
                 outgoing.remove(
                         json(message).path("AcknowledgedMessageSequenceNumber").asLong());
-            case "channel_closed" -> lastWord = json(message).path("Output").asString();
+            case "channel_closed" -> closeReason = json(message).path("Output").asString();
             default -> throw new AssertionError(message.type());
         }
     }
@@ -234,7 +234,7 @@ public final class Plugin {
     }
 
     /** The reason for the end of the session, empty if there is none; null while it goes on. */
-    public synchronized @Nullable String lastWord() {
-        return lastWord;
+    public synchronized @Nullable String closeReason() {
+        return closeReason;
     }
 }

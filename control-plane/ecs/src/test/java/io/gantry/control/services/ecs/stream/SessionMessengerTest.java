@@ -6,14 +6,14 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.live.LiveStore.Notice;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.agent.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SessionMessengerTest {
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
 
     private static GantryStreamMessage order() {
         return new GantryStreamMessage(
@@ -23,15 +23,15 @@ final class SessionMessengerTest {
     @Test
     void whatIsForAWorkerOfAnotherNodeGoesThroughTheLiveStore() {
         try (LoopThread loop = new LoopThread("test")) {
-            var sessions = new Sessions(world.log, world.log, world.live, world.time, loop, "n1");
-            var messenger = new SessionMessenger(sessions, world.live);
+            var sessions = new Sessions(cluster.log, cluster.log, cluster.live, cluster.time, loop, "n1");
+            var messenger = new SessionMessenger(sessions, cluster.live);
             List<Notice> notices = new ArrayList<>();
-            world.live.subscribe(notices::add);
-            var worker = world.worker();
+            cluster.live.subscribe(notices::add);
+            var worker = cluster.worker();
 
             assertThat(messenger.send(worker, order())).isTrue();
             assertThat(notices).containsExactly(new Notice(worker.toString(), AcsCodec.encode(order())));
-            world.live.setJoined(false);
+            cluster.live.setJoined(false);
             assertThat(messenger.send(worker, order())).isFalse();
         }
     }

@@ -3,10 +3,9 @@ package io.gantry.control.services.codedeploy.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.services.ecs.api.Life;
-import io.gantry.control.services.ecs.api.Office;
+import io.gantry.control.services.ecs.api.ApiFixture;
+import io.gantry.control.services.ecs.api.ClusterDriver;
 import io.gantry.control.services.ecs.controller.HookTargets;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,21 +43,21 @@ class DeployApiTest {
             {"version": 0.0, "resources": [{"web": {"type": "AWS::ECS::Service", "properties": {"taskDefinition": "web:2"}}}]}
             """;
 
-    private static final HookTargets HOOKS = new HookTargets(Map.of("check", URI.create("http://hooks.test/check")));
+    private static final HookTargets HOOKS = new HookTargets(Map.of());
 
-    private final Office office = new Office((node, ecs) ->
+    private final ApiFixture fixture = new ApiFixture((node, ecs) ->
                     List.of(new DeployApi(node, ecs, HOOKS).service().protocol()))
             .withCluster("demo");
-    private final CodeDeployClient deploy = office.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
+    private final CodeDeployClient deploy = fixture.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
 
     @BeforeEach
     void serve() {
-        office.worker("demo");
-        office.definition("web");
-        office.ecs.createService(
+        fixture.worker("demo");
+        fixture.definition("web");
+        fixture.ecs.createService(
                 r -> r.cluster("demo").serviceName("web").taskDefinition("web").desiredCount(1));
-        Life.of(office, 5);
-        office.definition("web");
+        ClusterDriver.runRounds(fixture, 5);
+        fixture.definition("web");
     }
 
     private String deploy(String content) {
@@ -73,7 +72,7 @@ class DeployApiTest {
     }
 
     private String definition() {
-        return office.ecs
+        return fixture.ecs
                 .describeServices(r -> r.cluster("demo").services("web"))
                 .services()
                 .getFirst()
@@ -109,7 +108,7 @@ class DeployApiTest {
             String id = deploy(content);
             assertThat(definition()).endsWith("/web:2");
             assertThat(info(id).status()).isIn(DeploymentStatus.QUEUED, DeploymentStatus.IN_PROGRESS);
-            Life.of(office, 8);
+            ClusterDriver.runRounds(fixture, 8);
             assertThat(info(id).status()).isEqualTo(DeploymentStatus.SUCCEEDED);
             assertThat(info(id).applicationName()).isEqualTo(APPLICATION);
             assertThatThrownBy(() -> deploy.stopDeployment(r -> r.deploymentId(id)))
@@ -122,7 +121,7 @@ class DeployApiTest {
     void aDeploymentThatIsStoppedGoesBackIfAsked() {
         String id = deploy(YAML);
         deploy.stopDeployment(r -> r.deploymentId(id).autoRollbackEnabled(true));
-        Life.of(office, 8);
+        ClusterDriver.runRounds(fixture, 8);
         assertThat(definition()).endsWith("/web:1");
         assertThat(info(id).status()).isEqualTo(DeploymentStatus.FAILED);
         assertThat(info(id).errorInformation().message()).isNotEmpty();

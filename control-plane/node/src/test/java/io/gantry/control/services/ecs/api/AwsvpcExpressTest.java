@@ -34,13 +34,14 @@ class AwsvpcExpressTest extends AwsvpcFixture {
     void aNetworkConfigurationGivesTasksAnInterface() {
         worker("rack-1");
         String group = "sg-0000000000000000a";
-        change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+        change(new ResourceCommands.PutResource(
+                VpcRows.group(group, DefaultVpc.id(fixture.log.state()), "web", "web")));
         String arn = create(r -> image(r.networkConfiguration(n -> n.subnets(A).securityGroups(group))))
                 .serviceArn();
-        office.reconcile(new ServiceKey("demo", "web"));
+        fixture.reconcile(new ServiceKey("demo", "web"));
         Task task = tasks().getFirst();
         assertThat(detail(task, "subnetId")).isEqualTo(A);
-        assertThat(TaskInterfaces.of(office.log.state(), id(task.taskArn())).groups())
+        assertThat(TaskInterfaces.of(fixture.log.state(), id(task.taskArn())).groups())
                 .containsExactly(group);
         assertThat(service().networkConfiguration().awsvpcConfiguration().assignPublicIp())
                 .isEqualTo(AssignPublicIp.DISABLED);
@@ -59,7 +60,7 @@ class AwsvpcExpressTest extends AwsvpcFixture {
                 .networkMode("awsvpc")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("Main")
+                .containerDefinitions(ApiFixture.container("Main")
                         .portMappings(p -> p.containerPort(80))
                         .build()));
         create(r -> r.taskDefinitionArn("own"));

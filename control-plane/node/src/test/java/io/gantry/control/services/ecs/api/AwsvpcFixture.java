@@ -5,11 +5,15 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.admin.Why;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -33,8 +37,12 @@ abstract class AwsvpcFixture {
 
     static final String ENFORCED = VpcNetwork.MODE_ATTRIBUTE + "=enforced";
 
-    final Office office = new Office().withCluster("demo");
-    final EcsClient ecs = office.ecs;
+    private static final HookTargets HOOKS = new HookTargets(Map.of("check", URI.create("http://hooks.test/check")));
+
+    final ApiFixture fixture = new ApiFixture((node, context) ->
+                    List.of(new DeployApi(node, context, HOOKS).service().protocol()))
+            .withCluster("demo");
+    final EcsClient ecs = fixture.ecs;
 
     @BeforeEach
     void createSubnetsAndDefinition() {
@@ -44,25 +52,26 @@ abstract class AwsvpcFixture {
     }
 
     private void createSubnet(String id, String cidr, String zone) {
-        var state = office.log.state();
+        var state = fixture.log.state();
         change(new ResourceCommands.PutResource(
                 VpcRows.subnet(state.realm().home(), id, DefaultVpc.id(state), cidr, zone, false)));
     }
 
     Object change(Command write) {
-        return office.submit(new Ec2Change(
-                Ec2Change.revisionOf(office.log.state()), List.of(new Command.Atomic.Step(write)), List.of()));
+        return fixture.submit(new Ec2Change(
+                Ec2Change.revisionOf(fixture.log.state()), List.of(new Command.Atomic.Step(write)), List.of()));
     }
 
     TaskDefinition register(Consumer<ContainerDefinition.Builder> more) {
-        var container = Office.container("main").memory(16).applyMutation(more).build();
+        var container =
+                ApiFixture.container("main").memory(16).applyMutation(more).build();
         return ecs.registerTaskDefinition(
                         r -> r.family("web").networkMode("awsvpc").containerDefinitions(container))
                 .taskDefinition();
     }
 
     String worker(String zone) {
-        return office.worker(
+        return fixture.worker(
                 "demo",
                 ENFORCED,
                 "ecs.availability-zone=" + zone,
@@ -90,7 +99,7 @@ abstract class AwsvpcFixture {
                 .taskDefinition("web")
                 .desiredCount(count)
                 .networkConfiguration(network));
-        Life.of(office, 3);
+        ClusterDriver.runRounds(fixture, 3);
     }
 
     Service service() {
@@ -123,11 +132,11 @@ abstract class AwsvpcFixture {
     }
 
     boolean holdsAddress(Task task) {
-        return TaskInterfaces.of(office.log.state(), id(task.taskArn())) != null;
+        return TaskInterfaces.of(fixture.log.state(), id(task.taskArn())) != null;
     }
 
     String why(String subject) {
-        return new Why(office.log)
+        return new Why(fixture.log)
                 .answer(JsonMapper.shared()
                         .createObjectNode()
                         .put("cluster", "demo")

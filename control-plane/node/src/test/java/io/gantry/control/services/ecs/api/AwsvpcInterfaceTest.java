@@ -45,7 +45,7 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
 
         ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
         assertThat(holdsAddress(task)).isTrue();
-        office.report(task.taskArn(), "STOPPED");
+        fixture.report(task.taskArn(), "STOPPED");
         assertThat(holdsAddress(task)).isFalse();
         assertThat(describe(task).attachments())
                 .containsExactly(attachment.toBuilder().status("DELETED").build());
@@ -61,7 +61,7 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
                         .networkConfiguration(in(A)))
                 .tasks()
                 .getFirst();
-        var state = office.log.ecs();
+        var state = fixture.log.ecs();
         var order = Payloads.order(state, state.tasks().values().findFirst().orElseThrow());
         assertThat(order.networkMode()).isEqualTo("awsvpc");
         assertThat(order.zone()).isEqualTo("us-east-1a");
@@ -77,14 +77,15 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
     @Test
     void theInterfaceHasTheGroupsAndThePublicAddressThatWereAskedFor() {
         String group = "sg-0000000000000000a";
-        change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+        change(new ResourceCommands.PutResource(
+                VpcRows.group(group, DefaultVpc.id(fixture.log.state()), "web", "web")));
         // The range has one address for tasks.
-        office.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
+        fixture.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
         ecs.registerTaskDefinition(r -> r.family("web")
                 .networkMode("awsvpc")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("web")
                 .launchType("FARGATE")
@@ -94,7 +95,7 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         assertThat(ran.tasks()).hasSize(1);
         assertThat(ran.failures()).extracting(Failure::reason).containsExactly("RESOURCE:ENI");
         var attached =
-                TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
+                TaskInterfaces.of(fixture.log.state(), id(ran.tasks().getFirst().taskArn()));
         assertThat(attached.groups()).containsExactly(group);
         assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
     }
@@ -110,13 +111,13 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
                 .task(first.taskArn())
                 .status("STOPPED")
                 .containers(c -> c.containerName("main").status("STOPPED").exitCode(1)));
-        office.time.advance(Duration.ofMinutes(1));
-        office.submit(new Command.Tick());
-        var state = office.log.ecs();
+        fixture.time.advance(Duration.ofMinutes(1));
+        fixture.submit(new Command.Tick());
+        var state = fixture.log.ecs();
         var placing = new TaskCommand.Placing(
                 state.jobs().waitingIn("demo").findFirst().orElseThrow().id(),
                 state.workers().values().findFirst().orElseThrow().id());
-        office.submit(new TaskCommand.PlaceJobs("demo", List.of(placing)));
+        fixture.submit(new TaskCommand.PlaceJobs("demo", List.of(placing)));
         assertThat(holdsAddress(first)).isFalse();
         assertThat(tasks())
                 .extracting(each -> detail(each, "privateIPv4Address"))
@@ -128,29 +129,29 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         String arn = worker("us-east-1a");
         createService(1, in(A));
         Task task = tasks().getFirst();
-        office.disconnect(arn);
+        fixture.disconnect(arn);
         assertThat(holdsAddress(task)).isTrue();
-        var worker = office.log.ecs().workers().values().findFirst().orElseThrow();
-        office.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
+        var worker = fixture.log.ecs().workers().values().findFirst().orElseThrow();
+        fixture.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
         assertThat(describe(task).lastStatus()).isEqualTo("STOPPED");
         assertThat(holdsAddress(task)).isFalse();
     }
 
     @Test
     void aLostTaskThatIsNotFencedKeepsItsAddressUntilItsWorkerIsDeregistered() {
-        office.submit(new Command.SetPolicy(Policy.DEFAULT.withSelectiveFencing(true)));
+        fixture.submit(new Command.SetPolicy(Policy.DEFAULT.withSelectiveFencing(true)));
         String arn = worker("us-east-1a");
         createService(1, in(A));
         Task task = tasks().getFirst();
-        office.disconnect(arn);
-        var worker = office.log.ecs().workers().values().findFirst().orElseThrow();
-        office.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
+        fixture.disconnect(arn);
+        var worker = fixture.log.ecs().workers().values().findFirst().orElseThrow();
+        fixture.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(0));
-        office.log.ecs().services().values().toList().forEach(each -> office.reconcile(each.key()));
+        fixture.log.ecs().services().values().toList().forEach(each -> fixture.reconcile(each.key()));
         assertThat(describe(task).lastStatus()).isEqualTo("STOPPED");
 
-        office.time.advance(Duration.ofHours(5));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofHours(5));
+        fixture.submit(new Command.Tick());
         assertThat(holdsAddress(task)).isTrue();
 
         ecs.deregisterContainerInstance(
@@ -165,10 +166,10 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         ecs.deregisterContainerInstance(
                 r -> r.cluster("demo").containerInstance(worker).force(true));
         assertThat(tasks).hasSize(2).allMatch(this::holdsAddress);
-        office.report(tasks.getFirst().taskArn(), "STOPPED");
+        fixture.report(tasks.getFirst().taskArn(), "STOPPED");
         assertThat(tasks).extracting(this::holdsAddress).containsExactly(false, true);
-        office.time.advance(Duration.ofHours(2));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofHours(2));
+        fixture.submit(new Command.Tick());
         assertThat(tasks).noneMatch(this::holdsAddress);
     }
 }

@@ -17,7 +17,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
 
     @Test
     void aWorkerWithoutAwsvpcGetsNoTask() {
-        office.worker("demo", "ecs.capability.task-eni");
+        fixture.worker("demo", "ecs.capability.task-eni");
         assertThat(run(1, in(A)).failures()).extracting(Failure::reason).containsExactly("ATTRIBUTE");
         createService(1, in(A));
         assertThat(why("web")).contains("gantry.network.mode (it does not support awsvpc)");
@@ -46,15 +46,15 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
 
     @Test
     void theZonesOfTheFargatePoolCountForAnyCluster() {
-        office.withCluster("pool");
+        fixture.withCluster("pool");
         String inA =
-                office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1a");
-        office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1c");
+                fixture.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1a");
+        fixture.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1c");
         ecs.registerTaskDefinition(r -> r.family("web")
                 .networkMode("awsvpc")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo")
                 .taskDefinition("web")
                 .launchType("FARGATE")
@@ -80,7 +80,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
         assertThat(why("web")).contains("has no free IP address");
 
         ecs.stopTask(r -> r.cluster("demo").task(first.taskArn()));
-        Life.of(office, 3);
+        ClusterDriver.runRounds(fixture, 3);
         assertThat(service().runningCount()).isEqualTo(1);
         assertThat(tasks())
                 .extracting(each -> detail(each, "privateIPv4Address"))
@@ -94,10 +94,10 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
     @Test
     void aServiceThatLacksAddressesReservesNoResourcesByPreemption() {
         worker("us-east-1a");
-        String low = office.definition("low");
+        String low = fixture.definition("low");
         ecs.createService(
                 r -> r.cluster("demo").serviceName("low").taskDefinition(low).desiredCount(4));
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
         // The free memory holds 32 of its tasks, and the subnet 11.
         ecs.createService(r -> r.cluster("demo")
                 .serviceName("web")
@@ -105,9 +105,9 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                 .desiredCount(40)
                 .networkConfiguration(in(A))
                 .tags(HIGH_PRIORITY));
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
         ecs.updateService(r -> r.cluster("demo").service("low").desiredCount(6));
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
 
         assertThat(ecs.describeServices(r -> r.cluster("demo").services("web", "low"))
                         .services())
@@ -131,7 +131,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                 .desiredCount(3)
                 .networkConfiguration(in(A))
                 .tags(HIGH_PRIORITY));
-        Life.of(office, 3);
+        ClusterDriver.runRounds(fixture, 3);
         assertThat(service().runningCount()).isEqualTo(1);
         assertThat(stoppedTasks()).hasSize(1);
     }
@@ -140,11 +140,11 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
     private void leaveOneAddressAndNoMemory() {
         worker("us-east-1a");
         assertThat(run(10, in(A), HIGH_PRIORITY).tasks()).hasSize(10);
-        String low = office.definition("low");
+        String low = fixture.definition("low");
         assertThat(ecs.runTask(r -> r.cluster("demo").taskDefinition(low).count(6))
                         .tasks())
                 .hasSize(6);
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
         register(c -> c.memory(128));
     }
 
@@ -158,7 +158,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
         createService(0, in(A));
         change(Ec2State.SUBNETS.deletion(A));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(1));
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
         assertThat(service().events().getFirst().message()).contains("no longer exists");
     }
 }

@@ -26,7 +26,7 @@ class AwsvpcServiceTest extends AwsvpcFixture {
                 .extracting(each ->
                         each.networkConfiguration().awsvpcConfiguration().subnets())
                 .containsExactly(List.of(B), List.of(A, B));
-        Life.of(office, 8);
+        ClusterDriver.runRounds(fixture, 8);
         assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactly(B, B);
     }
 
@@ -39,9 +39,9 @@ class AwsvpcServiceTest extends AwsvpcFixture {
                 .service("web")
                 .networkConfiguration(in(B))
                 .deploymentConfiguration(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(60)));
-        Life.of(office, 2);
+        ClusterDriver.runRounds(fixture, 2);
         ecs.stopTask(r -> r.cluster("demo").task(blue.taskArn()));
-        Life.of(office, 3);
+        ClusterDriver.runRounds(fixture, 3);
         assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactlyInAnyOrder(A, B);
     }
 
@@ -60,7 +60,7 @@ class AwsvpcServiceTest extends AwsvpcFixture {
             assertThat(set.networkConfiguration().awsvpcConfiguration().subnets())
                     .containsExactly(subnet);
         }
-        Life.of(office, 2);
+        ClusterDriver.runRounds(fixture, 2);
         assertThat(tasks()).extracting(each -> detail(each, "subnetId")).containsExactlyInAnyOrder(A, B);
     }
 
@@ -71,7 +71,7 @@ class AwsvpcServiceTest extends AwsvpcFixture {
                 .networkMode("awsvpc")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         ecs.createService(r -> r.cluster("demo")
                 .serviceName("web")
                 .taskDefinition("web")
@@ -79,17 +79,17 @@ class AwsvpcServiceTest extends AwsvpcFixture {
                 .desiredCount(1)
                 .networkConfiguration(
                         n -> n.awsvpcConfiguration(a -> a.subnets(A).assignPublicIp(AssignPublicIp.ENABLED))));
-        Life.of(office, 1);
+        ClusterDriver.runRounds(fixture, 1);
         assertThat(service().runningCount()).isEqualTo(1);
         assertThat(service().events()).anyMatch(each -> each.message().contains("has no public range"));
     }
 
     @Test
     void aServiceSaysOnceThatAwsvpcIsEmulated() {
-        office.worker("demo", VpcNetwork.MODE_ATTRIBUTE + "=emulated");
+        fixture.worker("demo", VpcNetwork.MODE_ATTRIBUTE + "=emulated");
         createService(1, in(A));
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(2));
-        office.reconcile(new ServiceKey("demo", "web"));
+        fixture.reconcile(new ServiceKey("demo", "web"));
         assertThat(service().events())
                 .filteredOn(each -> each.message().contains("security groups are not enforced"))
                 .hasSize(1);

@@ -19,9 +19,9 @@ class AwsvpcStatusTest extends AwsvpcFixture {
 
     /** Records the task events of a step. */
     private void step(Runnable step) {
-        var before = office.log.ecs();
+        var before = fixture.log.ecs();
         step.run();
-        var after = office.log.ecs();
+        var after = fixture.log.ecs();
         for (var happening : EventDeriver.between(before, after)) {
             if (happening instanceof EcsEvent.TaskChanged) {
                 var event = new EventForm(after).of(new EventId(after.sequence(), 0), happening);
@@ -69,7 +69,7 @@ class AwsvpcStatusTest extends AwsvpcFixture {
     @Test
     void aBridgeTaskSkipsThem() {
         worker("us-east-1a");
-        office.definition("bridged");
+        fixture.definition("bridged");
         Task task = ecs.runTask(r -> r.cluster("demo").taskDefinition("bridged"))
                 .tasks()
                 .getFirst();

@@ -48,7 +48,7 @@ class AwsvpcValidationTest extends AwsvpcFixture {
 
     @Test
     void aHealthCheckWithoutPrefixRuns() {
-        office.worker("demo", ENFORCED, "ecs.capability.container-health-check");
+        fixture.worker("demo", ENFORCED, "ecs.capability.container-health-check");
         register(c -> c.healthCheck(h -> h.command("test -f /ready")));
         run(1, in(A));
         register(c -> c.healthCheck(h -> h.command("test", "-f", "/ready")));
@@ -56,7 +56,7 @@ class AwsvpcValidationTest extends AwsvpcFixture {
         // An image without a shell, such as the OpenTelemetry collector's.
         register(c -> c.healthCheck(h -> h.command("/healthcheck")));
         run(1, in(A));
-        var state = office.log.ecs();
+        var state = fixture.log.ecs();
         assertThat(state.tasks()
                         .values()
                         .map(task -> Payloads.order(state, task)
@@ -74,7 +74,7 @@ class AwsvpcValidationTest extends AwsvpcFixture {
     @Test
     void networkConfigurationsAreValidated() {
         worker("us-east-1a");
-        office.definition("bridged");
+        fixture.definition("bridged");
         invalid("Network Configuration must be provided when networkMode 'awsvpc' is specified.", () -> run(1, null));
         invalid("Network Configuration must be provided", () -> createService(1, null));
         invalid(

@@ -4,7 +4,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ec2.core.DefaultVpc;
-import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.agent.AgentPayloads;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.Targets;
@@ -23,7 +23,7 @@ abstract class BalancedFixture extends AwsvpcFixture {
 
     @BeforeEach
     void createBalancerAndWorker() {
-        BalancerRows.create(office::submit, DefaultVpc.id(office.log.state()));
+        BalancerRows.create(fixture::submit, DefaultVpc.id(fixture.log.state()));
         instance = worker("us-east-1a");
     }
 
@@ -59,16 +59,16 @@ abstract class BalancedFixture extends AwsvpcFixture {
     /** Lets the scheduler and the agent work for some seconds. */
     void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            office.reconcile(new ServiceKey("demo", "web"));
-            Told.orders(office.log.state(), WorkerId.parse(id(instance)))
-                    .forEach((task, status) -> office.report(task.toString(), status));
-            office.time.advance(Duration.ofSeconds(1));
-            office.submit(new Command.Tick());
+            fixture.reconcile(new ServiceKey("demo", "web"));
+            AgentPayloads.orders(fixture.log.state(), WorkerId.parse(id(instance)))
+                    .forEach((task, status) -> fixture.report(task.toString(), status));
+            fixture.time.advance(Duration.ofSeconds(1));
+            fixture.submit(new Command.Tick());
         }
     }
 
     List<TargetRow> targets() {
-        return office.log.state().get(Targets.TABLE).values().toList();
+        return fixture.log.state().get(Targets.TABLE).values().toList();
     }
 
     List<TargetRow> targets(TargetRow.Health health) {
@@ -80,7 +80,7 @@ abstract class BalancedFixture extends AwsvpcFixture {
     }
 
     void report(List<TargetRow> targets, boolean healthy) {
-        office.submit(new Targets.ReportHealth(targets.stream()
+        fixture.submit(new Targets.ReportHealth(targets.stream()
                 .map(target -> new TargetReport(
                         target.registrationKey(),
                         healthy,

@@ -15,7 +15,7 @@ class CodeDeployAlarmsTest extends CodeDeployFixture {
                 .autoRollbackConfiguration(a -> a.enabled(true).eventsWithStrings("DEPLOYMENT_STOP_ON_ALARM")));
         String id = start(APPSPEC);
         assertThat(watch(15)).containsExactly(0, 10);
-        DeploymentAlarmsTest.setAlarm(office, AlarmState.ALARM);
+        DeploymentAlarmsTest.setAlarm(fixture, AlarmState.ALARM);
         assertThat(watch(5)).endsWith(0);
         assertThat(info(id).statusAsString()).isEqualTo("Stopped");
         assertThat(info(id).errorInformation().codeAsString()).isEqualTo("ALARM_ACTIVE");

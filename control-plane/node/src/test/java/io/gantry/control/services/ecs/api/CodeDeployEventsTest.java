@@ -19,9 +19,9 @@ class CodeDeployEventsTest extends CodeDeployFixture {
     void listen() {
         var events = new ServiceEvents();
         events.bind(published::add);
-        var controller = new DeploymentEvents(office.log, office.time, events);
+        var controller = new DeploymentEvents(fixture.log, fixture.time, events);
         controller.start();
-        office.log.addListener(new Replica.Listener() {
+        fixture.log.addListener(new Replica.Listener() {
             @Override
             public void applied(State state, Changes changes) {
                 controller.changed(state, changes);

@@ -41,7 +41,7 @@ abstract class CodeDeployFixture extends BalancedFixture {
                       ContainerPort: 80
             """;
 
-    final CodeDeployClient deploy = office.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
+    final CodeDeployClient deploy = fixture.client(CodeDeployClient.builder(), "us-east-1", "AKIA");
 
     @BeforeEach
     void createServiceAndGroup() {
@@ -93,7 +93,7 @@ abstract class CodeDeployFixture extends BalancedFixture {
 
     /** The percentage of a listener's traffic that goes to the group {@code green}. */
     int green(String listener) {
-        Map<String, Integer> weights = Check.present(ForwardActions.weights(office.log.state(), listener), listener);
+        Map<String, Integer> weights = Check.present(ForwardActions.weights(fixture.log.state(), listener), listener);
         return 100 * weights.getOrDefault(GREEN, 0) / (weights.getOrDefault(GREEN, 0) + weights.getOrDefault(BLUE, 0));
     }
 
@@ -120,7 +120,7 @@ abstract class CodeDeployFixture extends BalancedFixture {
 
     /** Lets time pass at once. */
     void skip(int minutes) {
-        office.time.advance(Duration.ofMinutes(minutes));
+        fixture.time.advance(Duration.ofMinutes(minutes));
         pass(1);
     }
 

@@ -104,7 +104,7 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
     void theTaggingApiFollowsARenamedApplication() {
         deploy.tagResource(r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tags(t -> t.key("team")));
         deploy.updateApplication(r -> r.applicationName("shop").newApplicationName("store"));
-        var tagging = new TestNode(office.log.state()).client(ResourceGroupsTaggingApiClient.builder());
+        var tagging = new TestNode(fixture.log.state()).client(ResourceGroupsTaggingApiClient.builder());
         assertThat(tagging.getResources(r -> r.resourceTypeFilters("codedeploy:deploymentgroup"))
                         .resourceTagMappingList())
                 .extracting(each -> each.resourceARN())
@@ -191,7 +191,7 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
                 .alarmConfiguration(a -> a.enabled(true).alarms(m -> m.name("errors"))));
         deploy.updateApplication(r -> r.applicationName("shop").newApplicationName("store"));
 
-        var restored = new TestNode(office.log.state()).restored().client(CodeDeployClient.builder());
+        var restored = new TestNode(fixture.log.state()).restored().client(CodeDeployClient.builder());
         assertThat(restored.listTagsForResource(r -> r.resourceArn(ARN + "deploymentgroup:store/main"))
                         .tags())
                 .extracting(Tag::key)
@@ -234,7 +234,7 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
 
     @Test
     void theCallerOfADeploymentBecomesTheLauncherOfTheService() {
-        var node = new TestNode(office.log.state());
+        var node = new TestNode(fixture.log.state());
         var ann = Iam.of(node, TestNode.ACCOUNT).user("ann", Iam.allow("*", "*"));
         var revision = RevisionLocation.builder()
                 .revisionType("AppSpecContent")

@@ -38,15 +38,15 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
     /** The hook controller of a leader that has just been elected. */
     private HookInvoker elect() {
         var invoker = new HookInvoker(
-                office.log,
-                office.log,
-                office.time,
+                fixture.log,
+                fixture.log,
+                fixture.time,
                 (target, payload) -> {
                     calls.add(new Call(target, JsonMapper.shared().readTree(payload), new CompletableFuture<>()));
                     return calls.getLast().answer();
                 },
                 new HookTargets(Map.of("check", URI.create("http://hooks.test/check"))),
-                new Authorizer(office.log, office.time, List.of()));
+                new Authorizer(fixture.log, fixture.time, List.of()));
         invoker.start();
         return invoker;
     }
@@ -234,7 +234,7 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
         assertRejected("LifecycleEventAlreadyCompleted", "", () -> succeed.accept(execution));
         assertThat(watch(15)).containsExactly(0, 100);
 
-        leader.changed(office.log.state(), Changes.NONE);
+        leader.changed(fixture.log.state(), Changes.NONE);
         pass(1);
         answer(200, "{\"hookStatus\": \"FAILED\"}");
         assertThat(info(id).errorInformation().message()).isEqualTo("The AfterAllowTraffic hook failed.");

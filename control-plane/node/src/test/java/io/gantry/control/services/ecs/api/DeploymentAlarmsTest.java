@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
 import software.amazon.awssdk.services.ecs.model.ServiceDeployment;
 
 class DeploymentAlarmsTest extends BalancedFixture {
-    static void setAlarm(Office office, AlarmState state) {
+    static void setAlarm(ApiFixture fixture, AlarmState state) {
         MetricAlarm alarm = MetricAlarm.builder()
                 .alarmName("errors")
                 .actionsEnabled(true)
@@ -25,12 +25,12 @@ class DeploymentAlarmsTest extends BalancedFixture {
                 .period(60)
                 .evaluationPeriods(2)
                 .build();
-        office.submit(new AlarmCommands.Put(new AlarmRow(alarm, null, AlarmRow.Status.initial(0)), Map.of()));
-        office.submit(new AlarmCommands.ChangeState("errors", 0, new Evaluator.Result(state, "test", null)));
+        fixture.submit(new AlarmCommands.Put(new AlarmRow(alarm, null, AlarmRow.Status.initial(0)), Map.of()));
+        fixture.submit(new AlarmCommands.ChangeState("errors", 0, new Evaluator.Result(state, "test", null)));
     }
 
     private void deploy(String strategy, boolean rollback, AlarmState initial) {
-        setAlarm(office, initial);
+        setAlarm(fixture, initial);
         serve(r -> r.loadBalancers(balancer(BalancerRows.BLUE).toBuilder()
                 .advancedConfiguration(a ->
                         a.alternateTargetGroupArn(BalancerRows.GREEN).productionListenerRule(BalancerRows.PRODUCTION))
@@ -71,8 +71,8 @@ class DeploymentAlarmsTest extends BalancedFixture {
         deploy(strategy, rollback, AlarmState.OK);
         run(20);
         assertThat(latest().alarms().statusAsString()).isEqualTo("MONITORING");
-        setAlarm(office, AlarmState.ALARM);
-        setAlarm(office, AlarmState.OK);
+        setAlarm(fixture, AlarmState.ALARM);
+        setAlarm(fixture, AlarmState.OK);
         run(400);
         assertThat(latest().statusAsString()).isEqualTo(status);
         assertThat(latest().alarms().statusAsString()).isEqualTo("TRIGGERED");
@@ -96,7 +96,7 @@ class DeploymentAlarmsTest extends BalancedFixture {
     @Test
     void anAlarmThatIsActiveAtTheStartIsIgnored() {
         deploy("ROLLING", true, AlarmState.ALARM);
-        setAlarm(office, AlarmState.ALARM);
+        setAlarm(fixture, AlarmState.ALARM);
         run(400);
         assertThat(latest().statusAsString()).isEqualTo("SUCCESSFUL");
     }

@@ -11,8 +11,8 @@ import io.gantry.common.wire.WireException;
 import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.api.ApiCatalog;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import io.gantry.control.services.ecs.api.instance.AgentModel;
 import java.util.Arrays;
 import java.util.List;
@@ -49,13 +49,13 @@ class ErrorsTest {
     private static final Set<String> STATELESS = Set.of("DiscoverPollEndpoint", "SubmitAttachmentStateChanges");
 
     private static Set<String> operations() {
-        return new TreeSet<>(new Office().api.api().operations());
+        return new TreeSet<>(new ApiFixture().api.api().operations());
     }
 
     /** One valid request of each operation. */
-    static Stream<Chapter> requests() {
+    static Stream<RecordedCall> requests() {
         return operations().stream()
-                .map(operation -> Story.chapters().stream()
+                .map(operation -> RequestCorpus.recordings().stream()
                         .filter(each -> each.operation().equals(operation))
                         .findFirst()
                         .orElseThrow());
@@ -79,10 +79,10 @@ class ErrorsTest {
     /** {@code mistakes.json} makes it happen, or {@code errors.txt} says who does or why not. */
     @Test
     void eachDocumentedErrorOfItsOwnIsMet() {
-        Set<String> met = Stream.concat(Story.chapters().stream(), Story.mistakes().stream())
+        Set<String> met = Stream.concat(RequestCorpus.recordings().stream(), RequestCorpus.invalidRequests().stream())
                 .map(each -> each.operation() + '.' + each.error())
                 .collect(Collectors.toSet());
-        var notes = new Notes("errors.txt");
+        var notes = new CoverageNotes("errors.txt");
         var missing = new TreeSet<String>();
         for (String operation : operations()) {
             documented(operation)
@@ -99,38 +99,40 @@ class ErrorsTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void withoutQuorumTheServerIsToBlame(Chapter chapter) {
-        if (STATELESS.contains(chapter.operation())) {
+    void withoutQuorumTheServerIsToBlame(RecordedCall recording) {
+        if (STATELESS.contains(recording.operation())) {
             return;
         }
-        Office office = chapter.office();
-        office.log.setAvailable(false);
-        HttpReply reply = Story.send(office, chapter.call());
+        ApiFixture fixture = recording.fixture();
+        fixture.log.setAvailable(false);
+        HttpReply reply = RequestCorpus.send(fixture, recording.call());
         assertThat(reply.status()).isEqualTo(503);
-        assertThat(Story.text(reply)).contains("ServerException");
+        assertThat(RequestCorpus.text(reply)).contains("ServerException");
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void anUnknownClusterIsNamedAsSuch(Chapter chapter) {
-        boolean known = documented(chapter.operation()).anyMatch(ClusterNotFoundException.class::equals);
-        String request = chapter.call().request().toString();
+    void anUnknownClusterIsNamedAsSuch(RecordedCall recording) {
+        boolean known = documented(recording.operation()).anyMatch(ClusterNotFoundException.class::equals);
+        String request = recording.call().request().toString();
         String other = request.replaceAll("([\"/])demo([\"/])", "$1nowhere$2");
-        if (!known || other.equals(request) || chapter.operation().startsWith("Submit")) {
+        if (!known || other.equals(request) || recording.operation().startsWith("Submit")) {
             return;
         }
-        var call = new Call(chapter.operation(), (ObjectNode) Story.JSON.readTree(other));
-        HttpReply reply = Story.send(chapter.office(), call);
-        assertThat(Story.text(reply)).as(other).containsAnyOf("ClusterNotFoundException", "\"reason\":\"MISSING\"");
+        var call = new Call(recording.operation(), (ObjectNode) RequestCorpus.JSON.readTree(other));
+        HttpReply reply = RequestCorpus.send(recording.fixture(), call);
+        assertThat(RequestCorpus.text(reply))
+                .as(other)
+                .containsAnyOf("ClusterNotFoundException", "\"reason\":\"MISSING\"");
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void tasksMayDoNothingWithTheirRoles(Chapter chapter) {
-        if (chapter.operation().endsWith("TaskProtection")) {
+    void tasksMayDoNothingWithTheirRoles(RecordedCall recording) {
+        if (recording.operation().endsWith("TaskProtection")) {
             return;
         }
-        String task = Office.ARN + "task/demo/" + "0a".repeat(16);
+        String task = ApiFixture.ARN + "task/demo/" + "0a".repeat(16);
         var role = new AssumedRole("arn:aws:iam::123456789012:role/app", task, true);
         var caller = new Identity("ASIA", "us-east-1", "ecs", role);
         var node = new TestNode();
@@ -138,10 +140,10 @@ class ErrorsTest {
                 node.context,
                 new ApiCatalog(List.of(
                         node.logic.ecs(), new SessionApi(node.logic.ecs().context(), null))));
-        SdkPojo request = chapter.operation().equals("RegisterContainerInstance")
+        SdkPojo request = recording.operation().equals("RegisterContainerInstance")
                 ? AgentModel.RegisterContainerInstanceRequest.builder()
-                : Story.model(chapter.call());
-        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", chapter.operation(), request))
+                : RequestCorpus.model(recording.call());
+        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", recording.operation(), request))
                 .isInstanceOf(WireException.class)
                 .hasMessageContaining("is not authorized to perform: ecs:");
     }

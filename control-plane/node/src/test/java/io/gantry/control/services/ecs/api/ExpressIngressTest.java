@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 class ExpressIngressTest extends AwsvpcFixture {
     @BeforeEach
     void offerAddresses() {
-        office.submit(new BalancerAddresses.SetRanges(List.of("192.0.2.8/30")));
+        fixture.submit(new BalancerAddresses.SetRanges(List.of("192.0.2.8/30")));
     }
 
     private ECSExpressGatewayService create(String name, Consumer<CreateExpressGatewayServiceRequest.Builder> more) {
@@ -36,12 +36,12 @@ class ExpressIngressTest extends AwsvpcFixture {
     }
 
     private <M> List<M> rows(ResourceType<M> type) {
-        return type.list(office.log.state(), "").map(Resource::model).toList();
+        return type.list(fixture.log.state(), "").map(Resource::model).toList();
     }
 
     private TargetGroup group() {
         return ElbState.GROUPS
-                .find(office.log.state(), service().loadBalancers().getFirst().targetGroupArn())
+                .find(fixture.log.state(), service().loadBalancers().getFirst().targetGroupArn())
                 .model()
                 .group();
     }

@@ -10,7 +10,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
-import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.agent.AgentPayloads;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.SetImpairment;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
@@ -35,16 +35,16 @@ class FargatePoolTest {
     private static final String POOL = "gantry.fargate-pool=containers";
     private static final String TENANT = "111122223333";
 
-    private final Office office = new Office().withCluster("demo");
+    private final ApiFixture fixture = new ApiFixture().withCluster("demo");
 
     private EcsClient cluster(String region, String account) {
-        EcsClient ecs = office.client(EcsClient.builder(), region, account);
+        EcsClient ecs = fixture.client(EcsClient.builder(), region, account);
         ecs.createCluster(r -> r.clusterName("app"));
         ecs.registerTaskDefinition(r -> r.family("web")
                 .requiresCompatibilitiesWithStrings("FARGATE")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
+                .containerDefinitions(ApiFixture.container("main").build()));
         return ecs;
     }
 
@@ -61,10 +61,10 @@ class FargatePoolTest {
 
     @Test
     void clustersOfAllRegionsShareTheRoomOfAWorker() {
-        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        office.worker("demo", POOL);
-        EcsClient tokyo = cluster("ap-northeast-1", Office.ACCOUNT);
-        EcsClient home = cluster("us-east-1", Office.ACCOUNT);
+        EcsClient ireland = cluster("eu-west-1", ApiFixture.ACCOUNT);
+        fixture.worker("demo", POOL);
+        EcsClient tokyo = cluster("ap-northeast-1", ApiFixture.ACCOUNT);
+        EcsClient home = cluster("us-east-1", ApiFixture.ACCOUNT);
 
         Task first = run(ireland).tasks().getFirst();
         assertThat(run(home).tasks()).hasSize(1);
@@ -72,9 +72,9 @@ class FargatePoolTest {
         assertThat(run(home).tasks()).isEmpty();
         assertThat(run(ireland).tasks()).isEmpty();
 
-        office.report(first.taskArn(), "RUNNING");
+        fixture.report(first.taskArn(), "RUNNING");
         assertThat(status(ireland, first)).isEqualTo("RUNNING");
-        office.report(first.taskArn(), "STOPPED");
+        fixture.report(first.taskArn(), "STOPPED");
         assertThat(run(tokyo).tasks()).hasSize(1);
         assertThat(ireland.listContainerInstances(r -> r.cluster("app")).containerInstanceArns())
                 .isEmpty();
@@ -83,11 +83,11 @@ class FargatePoolTest {
     @Test
     void anotherAccountNeedsToBeListedAndNeverGetsProcesses() {
         EcsClient tenant = cluster("us-east-1", TENANT);
-        office.worker("demo", POOL);
-        office.worker("demo", "gantry.fargate-pool=processes", "gantry.fargate-pool.account." + TENANT);
+        fixture.worker("demo", POOL);
+        fixture.worker("demo", "gantry.fargate-pool=processes", "gantry.fargate-pool.account." + TENANT);
         assertThat(run(tenant).tasks()).isEmpty();
 
-        office.worker("demo", POOL, "gantry.fargate-pool.account." + TENANT);
+        fixture.worker("demo", POOL, "gantry.fargate-pool.account." + TENANT);
         assertThat(run(tenant).tasks()).hasSize(1);
     }
 
@@ -101,12 +101,12 @@ class FargatePoolTest {
                 .map(each -> each.split("=", 2))
                 .map(pair -> Attribute.builder().name(pair[0]).value(pair[1]).build())
                 .toList();
-        var resources = Office.resources().stream()
+        var resources = ApiFixture.resources().stream()
                 .map(each -> each.integerValue() == null
                         ? each
                         : each.toBuilder().integerValue(8192).build())
                 .toList();
-        office.connect(office.ecs
+        fixture.connect(fixture.ecs
                 .registerContainerInstance(
                         r -> r.cluster("demo").attributes(attributes).totalResources(resources))
                 .containerInstance()
@@ -116,7 +116,7 @@ class FargatePoolTest {
         RunTaskResponse limited = runPublic("eu-west-2", TENANT);
         assertThat(limited.tasks()).hasSize(1);
         assertThat(limited.failures()).extracting(each -> each.reason()).containsOnly("RESOURCE:ENI");
-        assertThat(runPublic("us-east-1", Office.ACCOUNT).tasks()).hasSize(1);
+        assertThat(runPublic("us-east-1", ApiFixture.ACCOUNT).tasks()).hasSize(1);
     }
 
     private RunTaskResponse runPublic(String region, String account) {
@@ -125,8 +125,8 @@ class FargatePoolTest {
                 .networkMode("awsvpc")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main").build()));
-        var network = DefaultVpc.include(office.log.state().in(new AccountRegion(region, account)));
+                .containerDefinitions(ApiFixture.container("main").build()));
+        var network = DefaultVpc.include(fixture.log.state().in(new AccountRegion(region, account)));
         String subnet =
                 Ec2State.SUBNETS.list(network, "").findFirst().orElseThrow().id();
         return ecs.runTask(r -> r.cluster("app")
@@ -139,9 +139,9 @@ class FargatePoolTest {
 
     @Test
     void aWorkerOutsideThePoolServesOnlyItsCluster() {
-        office.worker("demo");
-        assertThat(run(cluster("us-east-1", Office.ACCOUNT)).tasks()).isEmpty();
-        assertThat(run(cluster("eu-west-1", Office.ACCOUNT)).tasks()).isEmpty();
+        fixture.worker("demo");
+        assertThat(run(cluster("us-east-1", ApiFixture.ACCOUNT)).tasks()).isEmpty();
+        assertThat(run(cluster("eu-west-1", ApiFixture.ACCOUNT)).tasks()).isEmpty();
     }
 
     private static WorkerId id(String arn) {
@@ -150,89 +150,89 @@ class FargatePoolTest {
 
     @Test
     void anImpairedWorkerGetsNoTasksOfAnyRegion() {
-        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        String worker = office.worker("demo", POOL);
-        office.submit(new SetImpairment(id(worker), "the disk of /data is full"));
+        EcsClient ireland = cluster("eu-west-1", ApiFixture.ACCOUNT);
+        String worker = fixture.worker("demo", POOL);
+        fixture.submit(new SetImpairment(id(worker), "the disk of /data is full"));
 
         assertThat(run(ireland).tasks()).isEmpty();
         var described =
-                office.ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(worker));
+                fixture.ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(worker));
         assertThat(described.containerInstances().getFirst().statusReason())
                 .isEqualTo("IMPAIRED: it gets no tasks, because the disk of /data is full.");
-        String definition = office.definition("plain");
-        assertThat(office.ecs
+        String definition = fixture.definition("plain");
+        assertThat(fixture.ecs
                         .runTask(r -> r.cluster("demo").taskDefinition(definition))
                         .failures())
                 .extracting(each -> each.reason())
                 .containsExactly("AGENT");
 
-        office.submit(new SetImpairment(id(worker), null));
+        fixture.submit(new SetImpairment(id(worker), null));
         assertThat(run(ireland).tasks()).hasSize(1);
     }
 
     @Test
     void aTenantsFailuresExcludeAWorkerForThatTenantAlone() {
         EcsClient tenant = cluster("us-east-1", TENANT);
-        EcsClient home = cluster("us-east-1", Office.ACCOUNT);
+        EcsClient home = cluster("us-east-1", ApiFixture.ACCOUNT);
         String account = "gantry.fargate-pool.account." + TENANT;
-        String victim = office.worker("demo", POOL, account);
-        String other = office.worker("demo", POOL, account);
+        String victim = fixture.worker("demo", POOL, account);
+        String other = fixture.worker("demo", POOL, account);
         for (int round = 0; round < 3; round++) {
-            office.disconnect(other);
+            fixture.disconnect(other);
             Task failed = run(tenant).tasks().getFirst();
-            office.connect(other);
-            office.ecs.submitTaskStateChange(r -> r.cluster("demo")
+            fixture.connect(other);
+            fixture.ecs.submitTaskStateChange(r -> r.cluster("demo")
                     .task(failed.taskArn())
                     .status("STOPPED")
                     .reason("CannotPullContainerError: denied"));
             Task started = run(tenant).tasks().getFirst();
-            office.report(started.taskArn(), "RUNNING");
-            office.report(started.taskArn(), "STOPPED");
+            fixture.report(started.taskArn(), "RUNNING");
+            fixture.report(started.taskArn(), "STOPPED");
         }
 
         assertThat(run(tenant).tasks()).hasSize(1);
         assertThat(run(tenant).tasks()).hasSize(1);
         assertThat(run(tenant).tasks()).isEmpty();
         assertThat(run(home).tasks()).hasSize(1);
-        assertThat(office.log.ecs().workers().get(id(victim)).pending()).isEqualTo(1);
+        assertThat(fixture.log.ecs().workers().get(id(victim)).pending()).isEqualTo(1);
     }
 
     @Test
     void aDisconnectedWorkerGetsNoTasks() {
-        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        String worker = office.worker("demo", POOL);
-        office.disconnect(worker);
+        EcsClient ireland = cluster("eu-west-1", ApiFixture.ACCOUNT);
+        String worker = fixture.worker("demo", POOL);
+        fixture.disconnect(worker);
         assertThat(run(ireland).tasks()).isEmpty();
-        office.connect(worker);
+        fixture.connect(worker);
         assertThat(run(ireland).tasks()).hasSize(1);
     }
 
     @Test
     void deregistrationConsidersTheTasksOfOtherRegions() {
-        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        String worker = office.worker("demo", POOL);
+        EcsClient ireland = cluster("eu-west-1", ApiFixture.ACCOUNT);
+        String worker = fixture.worker("demo", POOL);
         Task task = run(ireland).tasks().getFirst();
 
-        assertThatThrownBy(() -> office.ecs.deregisterContainerInstance(
+        assertThatThrownBy(() -> fixture.ecs.deregisterContainerInstance(
                         r -> r.cluster("demo").containerInstance(worker)))
                 .isInstanceOf(InvalidParameterException.class);
-        office.ecs.deregisterContainerInstance(
+        fixture.ecs.deregisterContainerInstance(
                 r -> r.cluster("demo").containerInstance(worker).force(true));
         assertThat(status(ireland, task)).isEqualTo("STOPPED");
     }
 
     @Test
     void aTaskOfAnotherRegionDrainsItsTargetWithinTheNoticeOfItsWorker() {
-        var region = new AccountRegion("eu-west-1", Office.ACCOUNT);
-        Function<Command, Reply> there = command -> office.submit(new Command.Within(region, command));
-        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-        var worker = WorkerId.parse(AwsvpcFixture.id(office.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
+        var region = new AccountRegion("eu-west-1", ApiFixture.ACCOUNT);
+        Function<Command, Reply> there = command -> fixture.submit(new Command.Within(region, command));
+        EcsClient ireland = cluster("eu-west-1", ApiFixture.ACCOUNT);
+        var worker = WorkerId.parse(AwsvpcFixture.id(fixture.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
         BalancerRows.create(there, "vpc-1");
         ireland.registerTaskDefinition(r -> r.family("web")
                 .requiresCompatibilitiesWithStrings("FARGATE")
                 .cpu("256")
                 .memory("512")
-                .containerDefinitions(Office.container("main")
+                .containerDefinitions(ApiFixture.container("main")
                         .portMappings(p -> p.containerPort(80))
                         .build()));
         ireland.createService(r -> r.cluster("app")
@@ -241,33 +241,33 @@ class FargatePoolTest {
                 .desiredCount(1)
                 .launchType("FARGATE")
                 .loadBalancers(BalancedFixture.balancer(BalancerRows.HOSTS)));
-        ClusterState state = office.log.ecs().in(region);
+        ClusterState state = fixture.log.ecs().in(region);
         var _ = there.apply(
-                Reconciler.next(state, state.services().get(new ServiceKey("app", "web")), office.ids, new Random(1)));
-        office.reportBindings(
+                Reconciler.next(state, state.services().get(new ServiceKey("app", "web")), fixture.ids, new Random(1)));
+        fixture.reportBindings(
                 ireland.listTasks(r -> r.cluster("app")).taskArns().getFirst(),
                 NetworkBinding.builder().containerPort(80).hostPort(32_768).build());
-        office.submit(new InstanceCommand.InterruptWorker(worker, 30_000));
+        fixture.submit(new InstanceCommand.InterruptWorker(worker, 30_000));
 
         var _ = there.apply(new Command.Tick());
 
-        assertThat(office.log.state().in(region).get(Targets.TABLE).values())
+        assertThat(fixture.log.state().in(region).get(Targets.TABLE).values())
                 .extracting(target -> target.address() + ":" + target.port() + " " + target.health())
                 .containsExactly("192.0.2.7:32768 DRAINING");
-        assertThat(Told.orders(office.log.state(), worker)).isEmpty();
-        office.time.advance(Duration.ofSeconds(30));
+        assertThat(AgentPayloads.orders(fixture.log.state(), worker)).isEmpty();
+        fixture.time.advance(Duration.ofSeconds(30));
         var _ = there.apply(new Command.Tick());
-        assertThat(Told.orders(office.log.state(), worker).values()).containsExactly("STOPPED");
+        assertThat(AgentPayloads.orders(fixture.log.state(), worker).values()).containsExactly("STOPPED");
     }
 
     @Test
     void aRegionWithoutClustersKeepsNoRows() {
-        office.worker("demo", POOL);
-        EcsClient ireland = office.client(EcsClient.builder(), "eu-west-1", Office.ACCOUNT);
+        fixture.worker("demo", POOL);
+        EcsClient ireland = fixture.client(EcsClient.builder(), "eu-west-1", ApiFixture.ACCOUNT);
         ireland.createCluster(r -> r.clusterName("app"));
         ireland.deleteCluster(r -> r.cluster("app"));
-        office.time.advance(Duration.ofDays(2));
-        office.submit(new Command.Within(new AccountRegion("eu-west-1", Office.ACCOUNT), new Command.Tick()));
-        assertThat(office.log.state().regions().size()).isZero();
+        fixture.time.advance(Duration.ofDays(2));
+        fixture.submit(new Command.Within(new AccountRegion("eu-west-1", ApiFixture.ACCOUNT), new Command.Tick()));
+        assertThat(fixture.log.state().regions().size()).isZero();
     }
 }

@@ -11,15 +11,15 @@ class InstancePortsTest extends BalancedFixture {
     @Test
     void onlyThePortsOfRunningTasksHaveAnAddress() {
         ecs.registerTaskDefinition(r -> r.family("bridge")
-                .containerDefinitions(Office.container("main")
+                .containerDefinitions(ApiFixture.container("main")
                         .portMappings(p -> p.containerPort(80))
                         .build()));
         String task = ecs.runTask(r -> r.cluster("demo").taskDefinition("bridge"))
                 .tasks()
                 .getFirst()
                 .taskArn();
-        office.report(task, "RUNNING");
-        office.reportBindings(
+        fixture.report(task, "RUNNING");
+        fixture.reportBindings(
                 task,
                 NetworkBinding.builder()
                         .containerPort(80)
@@ -32,9 +32,9 @@ class InstancePortsTest extends BalancedFixture {
                 .ec2InstanceId();
         var ports = new InstancePorts();
 
-        assertThat(ports.address(office.log.state(), id, 32_768)).isEqualTo("192.0.2.1");
-        assertThat(ports.address(office.log.state(), id, 8701)).isNull();
-        office.report(task, "STOPPED");
-        assertThat(ports.address(office.log.state(), id, 32_768)).isNull();
+        assertThat(ports.address(fixture.log.state(), id, 32_768)).isEqualTo("192.0.2.1");
+        assertThat(ports.address(fixture.log.state(), id, 8701)).isNull();
+        fixture.report(task, "STOPPED");
+        assertThat(ports.address(fixture.log.state(), id, 32_768)).isNull();
     }
 }

@@ -132,7 +132,7 @@ class LoadBalancersTest extends BalancedFixture {
     void anInterruptedTaskDrainsWithinItsNotice() {
         serve(_ -> {});
         TargetRow target = targets().getFirst();
-        office.submit(new InstanceCommand.InterruptWorker(WorkerId.parse(id(instance)), 120_000));
+        fixture.submit(new InstanceCommand.InterruptWorker(WorkerId.parse(id(instance)), 120_000));
         pass(89);
         assertThat(targets(HEALTHY)).hasSize(2);
         pass(30);
@@ -146,12 +146,12 @@ class LoadBalancersTest extends BalancedFixture {
     @Test
     void aTaskThatEndsOrIsLostLosesItsTargetAtOnce() {
         serve(_ -> {});
-        office.report(targets().getFirst().owner(), "STOPPED");
+        fixture.report(targets().getFirst().owner(), "STOPPED");
         assertThat(targets()).hasSize(1);
 
-        office.disconnect(instance);
-        var worker = Check.present(office.log.ecs().workers().get(WorkerId.parse(id(instance))), instance);
-        office.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
+        fixture.disconnect(instance);
+        var worker = Check.present(fixture.log.ecs().workers().get(WorkerId.parse(id(instance))), instance);
+        fixture.submit(new InstanceCommand.LoseWorker(worker.id(), worker.session(), 3_600_000));
 
         assertThat(targets()).isEmpty();
     }
@@ -194,7 +194,7 @@ class LoadBalancersTest extends BalancedFixture {
     @Test
     void aBridgeTaskRegistersItsHostAndFollowsItsPort() {
         ecs.registerTaskDefinition(r -> r.family("web")
-                .containerDefinitions(Office.container("main")
+                .containerDefinitions(ApiFixture.container("main")
                         .portMappings(p -> p.containerPort(80))
                         .build()));
         create(r -> r.desiredCount(1)
@@ -202,7 +202,7 @@ class LoadBalancersTest extends BalancedFixture {
                 .loadBalancers(balancer(HOSTS)));
         pass(1);
         for (int port : List.of(32_768, 32_769)) {
-            office.reportBindings(
+            fixture.reportBindings(
                     tasks().getFirst().taskArn(),
                     NetworkBinding.builder()
                             .containerPort(80)
@@ -255,8 +255,8 @@ class LoadBalancersTest extends BalancedFixture {
         serve(r -> r.desiredCount(1));
         TargetRow target = targets().getFirst();
         ecs.stopTask(r -> r.cluster("demo").task(target.owner()));
-        office.time.advance(Duration.ofSeconds(61));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofSeconds(61));
+        fixture.submit(new Command.Tick());
 
         assertThat(owner(target).lastStatus()).isEqualTo("STOPPING");
         pass(1);

@@ -41,19 +41,19 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
                 SecurityGroup.builder()
                         .groupId(GROUP)
                         .groupName("closed")
-                        .vpcId(DefaultVpc.id(office.log.state()))
+                        .vpcId(DefaultVpc.id(fixture.log.state()))
                         .build())));
     }
 
     private static ContainerDefinition container(String name) {
-        return Office.container(name)
+        return ApiFixture.container(name)
                 .memory(16)
                 .portMappings(p -> p.name(name).containerPort(80))
                 .build();
     }
 
     private String capableWorker(String address) {
-        return office.worker(
+        return fixture.worker(
                 "demo",
                 ENFORCED,
                 ServiceConnectNamespace.BRIDGE_CAPABILITY,
@@ -72,7 +72,7 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
                 .desiredCount(1)
                 .serviceConnectConfiguration(c -> c.enabled(true).services(endpoint))
                 .applyMutation(more));
-        office.reconcile(new ServiceKey("demo", name));
+        fixture.reconcile(new ServiceKey("demo", name));
     }
 
     private Task task(String service) {
@@ -105,18 +105,20 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
                 "web",
                 r -> r.networkConfiguration(
                         n -> n.awsvpcConfiguration(v -> v.subnets(A).securityGroups(groups))));
-        office.report(task("web").taskArn(), "RUNNING");
+        fixture.report(task("web").taskArn(), "RUNNING");
         return task("web");
     }
 
     private void stop(Task task) {
         ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
-        office.report(task.taskArn(), "STOPPED");
+        fixture.report(task.taskArn(), "STOPPED");
     }
 
     private ServiceConnectNamespace seenBy(Task client, boolean foreign) {
         return ServiceConnectNamespaces.of(
-                        ClusterState.of(office.log.state()), WorkerId.parse(id(client.containerInstanceArn())), foreign)
+                        ClusterState.of(fixture.log.state()),
+                        WorkerId.parse(id(client.containerInstanceArn())),
+                        foreign)
                 .stream()
                 .filter(each -> each.clients().stream().map(Client::task).anyMatch(id(client.taskArn())::equals))
                 .findFirst()
@@ -141,8 +143,8 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         assertThat(ecs.listTasks(r -> r.cluster("demo")).taskArns()).isEmpty();
         assertThat(why("bridged")).contains("gantry.capability.service-connect.bridge");
         String capable = capableWorker("192.0.2.7");
-        office.reconcile(new ServiceKey("demo", "bridged"));
-        office.reconcile(new ServiceKey("demo", "daemon"));
+        fixture.reconcile(new ServiceKey("demo", "bridged"));
+        fixture.reconcile(new ServiceKey("demo", "daemon"));
         assertThat(tasks()).extracting(Task::containerInstanceArn).containsExactly(capable, capable);
     }
 
@@ -164,7 +166,7 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         assertThat(holdsAddress(bridged)).isTrue();
         stop(server);
         assertThat(holdsAddress(bridged)).isFalse();
-        office.reconcile(new ServiceKey("demo", "web"));
+        fixture.reconcile(new ServiceKey("demo", "web"));
         assertThat(holdsAddress(bridged)).isTrue();
         stop(bridged);
         assertThat(holdsAddress(bridged)).isFalse();
@@ -191,9 +193,9 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
 
     @Test
     void theModeWaitsForFeatureLevel3() {
-        var older = new Office(office.time, ClusterState.EMPTY);
+        var older = new ApiFixture(fixture.time, ClusterState.EMPTY);
         older.submit(new Command.RaiseLevel(2));
-        older.submit(new Command.FoundRealm(office.log.state().realm()));
+        older.submit(new Command.FoundRealm(fixture.log.state().realm()));
         older.ecs.createCluster(r -> r.serviceConnectDefaults(d -> d.namespace("shop")));
         older.ecs.registerTaskDefinition(r -> r.family("bridged").containerDefinitions(container("main")));
         assertThatThrownBy(() -> older.ecs.createService(r -> r.serviceName("b")
@@ -208,9 +210,10 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         capableWorker("192.0.2.7");
         create("bridged", r -> r.desiredCount(0).serviceConnectConfiguration(c -> c.enabled(true)));
         ecs.updateService(r -> r.cluster("demo").service("bridged").desiredCount(1));
-        var before = office.log.state();
-        office.reconcile(new ServiceKey("demo", "bridged"));
-        assertThat(ServiceConnectNamespaces.changed(before, office.log.state())).isTrue();
+        var before = fixture.log.state();
+        fixture.reconcile(new ServiceKey("demo", "bridged"));
+        assertThat(ServiceConnectNamespaces.changed(before, fixture.log.state()))
+                .isTrue();
         assertThat(seenBy(task("bridged"), false).clients()).hasSize(1).allMatch(Client::onBridge);
     }
 
@@ -227,12 +230,12 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         startInVpc();
         List<Task> others = run(10, in(A)).tasks();
         Task bridged = startBridged();
-        Life.of(office, 60);
+        ClusterDriver.runRounds(fixture, 60);
         assertThat(holdsAddress(bridged)).isFalse();
 
         stop(others.getFirst());
-        office.time.advance(Duration.ofSeconds(10));
-        office.submit(new Command.Tick());
+        fixture.time.advance(Duration.ofSeconds(10));
+        fixture.submit(new Command.Tick());
 
         assertThat(holdsAddress(bridged)).isTrue();
     }

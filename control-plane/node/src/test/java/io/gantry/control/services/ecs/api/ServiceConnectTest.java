@@ -13,7 +13,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Pool;
 import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.agent.AgentPayloads;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
@@ -81,15 +81,16 @@ class ServiceConnectTest extends AwsvpcFixture {
 
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            office.reconcile(new ServiceKey("demo", "web"));
-            Told.orders(office.log.state(), worker).forEach((task, status) -> office.report(task.toString(), status));
-            office.time.advance(Duration.ofSeconds(1));
-            office.submit(new Command.Tick());
+            fixture.reconcile(new ServiceKey("demo", "web"));
+            AgentPayloads.orders(fixture.log.state(), worker)
+                    .forEach((task, status) -> fixture.report(task.toString(), status));
+            fixture.time.advance(Duration.ofSeconds(1));
+            fixture.submit(new Command.Tick());
         }
     }
 
     private List<ServiceConnectNamespace> rendered() {
-        return ServiceConnectNamespaces.of(ClusterState.of(office.log.state()), worker, false);
+        return ServiceConnectNamespaces.of(ClusterState.of(fixture.log.state()), worker, false);
     }
 
     private Endpoint endpoint() {
@@ -106,7 +107,7 @@ class ServiceConnectTest extends AwsvpcFixture {
 
     private List<String> discoveryArns() {
         return CloudMapState.SERVICES
-                .list(office.log.state(), "")
+                .list(fixture.log.state(), "")
                 .map(row -> row.model().service().arn())
                 .toList();
     }
@@ -254,7 +255,7 @@ class ServiceConnectTest extends AwsvpcFixture {
 
         ecs.registerTaskDefinition(r -> r.family("hosted")
                 .networkMode("host")
-                .containerDefinitions(Office.container("main").memory(16).build()));
+                .containerDefinitions(ApiFixture.container("main").memory(16).build()));
         assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")
                         .serviceName("b")
                         .taskDefinition("hosted")
@@ -374,7 +375,7 @@ class ServiceConnectTest extends AwsvpcFixture {
         String blue = endpoint().pools().getLast().id();
         ecs.stopServiceDeployment(r ->
                 r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
-        office.submit(new Command.Tick());
+        fixture.submit(new Command.Tick());
 
         assertThat(endpoint().pools())
                 .filteredOn(pool -> pool.production() > 0)

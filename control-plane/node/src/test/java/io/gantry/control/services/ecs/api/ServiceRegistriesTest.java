@@ -7,7 +7,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
-import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.agent.AgentPayloads;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
@@ -46,8 +46,9 @@ class ServiceRegistriesTest extends BalancedFixture {
                 .type("DNS_PRIVATE")
                 .properties(p -> p.dnsProperties(_ -> {}))
                 .build();
-        office.submit(new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
-        namespace = CloudMapNamespaces.find(office.log.state(), "corp.internal").id();
+        fixture.submit(new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
+        namespace =
+                CloudMapNamespaces.find(fixture.log.state(), "corp.internal").id();
     }
 
     private ServiceRegistry.Builder registry(String name, String type, boolean customHealth) {
@@ -59,7 +60,7 @@ class ServiceRegistriesTest extends BalancedFixture {
             draft.healthCheckCustomConfig(_ -> {});
         }
         var stored =
-                (ResourceCommands.Stored) office.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
+                (ResourceCommands.Stored) fixture.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
         return ServiceRegistry.builder()
                 .registryArn(((ServiceRow) stored.resource().model()).service().arn());
     }
@@ -73,13 +74,13 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     private List<InstanceRow> instances() {
         return CloudMapState.INSTANCES
-                .list(office.log.state(), "")
+                .list(fixture.log.state(), "")
                 .map(Resource::model)
                 .toList();
     }
 
     private List<String> answers() {
-        var state = office.log.state();
+        var state = fixture.log.state();
         return new NamespaceRecords()
                 .records(state, Route53State.ZONES.list(state, "").findFirst().orElseThrow()).stream()
                         .map(set -> set.name() + ' ' + set.values().getFirst())
@@ -87,12 +88,13 @@ class ServiceRegistriesTest extends BalancedFixture {
     }
 
     private String order(Task task) {
-        return Told.orders(office.log.state(), WorkerId.parse(id(instance))).get(TaskId.parse(id(task.taskArn())));
+        return AgentPayloads.orders(fixture.log.state(), WorkerId.parse(id(instance)))
+                .get(TaskId.parse(id(task.taskArn())));
     }
 
     private void setHealth(Task task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        office.submit(new TaskCommand.ObserveTasks(
+        fixture.submit(new TaskCommand.ObserveTasks(
                 List.of(new Observation(TaskId.parse(id(task.taskArn())), null, null, List.of(seen), 0, 0, 0))));
     }
 
@@ -103,7 +105,7 @@ class ServiceRegistriesTest extends BalancedFixture {
     @Test
     void aTaskLeavesTheAnswersBeforeItsAgentStopsIt() {
         createWith(registry("web", "A", true));
-        office.reconcile(new ServiceKey("demo", "web"));
+        fixture.reconcile(new ServiceKey("demo", "web"));
         assertThat(answers()).isEmpty();
         pass(1);
         Task first = tasks().getFirst();
@@ -153,7 +155,7 @@ class ServiceRegistriesTest extends BalancedFixture {
     void onlyHealthyTasksAreAnswered(boolean customHealth) {
         var checked = register(c -> c.healthCheck(h -> h.command("CMD", "true")));
         Stream<String> capabilities = checked.requiresAttributes().stream().map(attribute -> attribute.name());
-        instance = office.worker(
+        instance = fixture.worker(
                 "demo",
                 Stream.concat(Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"), capabilities)
                         .toArray(String[]::new));
@@ -187,10 +189,11 @@ class ServiceRegistriesTest extends BalancedFixture {
         createWith(registry("web", "A", true));
         pass(1);
         List<InstanceRow> rows = instances();
-        rows.forEach(row -> office.submit(new CloudMapCommands.DeregisterInstance(
+        rows.forEach(row -> fixture.submit(new CloudMapCommands.DeregisterInstance(
                 row.serviceId(), row.instance().id())));
         pass(1);
-        assertThat(office.submit(CloudMapState.SERVICES.deletion(rows.getFirst().serviceId())))
+        assertThat(fixture.submit(
+                        CloudMapState.SERVICES.deletion(rows.getFirst().serviceId())))
                 .isInstanceOf(ResourceCommands.Stored.class);
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(0));
         pass(4);
@@ -200,7 +203,7 @@ class ServiceRegistriesTest extends BalancedFixture {
     @Test
     void aBridgeTaskOfATaskSetIsAnsweredWithItsHostPort() {
         ecs.registerTaskDefinition(r -> r.family("bridge")
-                .containerDefinitions(Office.container("main")
+                .containerDefinitions(ApiFixture.container("main")
                         .portMappings(p -> p.containerPort(80))
                         .build()));
         ecs.createService(r ->
@@ -217,9 +220,9 @@ class ServiceRegistriesTest extends BalancedFixture {
                         .serviceRegistries(registry))
                 .taskSet();
         assertThat(set.serviceRegistries()).containsExactly(registry);
-        office.reconcile(new ServiceKey("demo", "web"));
+        fixture.reconcile(new ServiceKey("demo", "web"));
         String task = id(tasks().getFirst().taskArn());
-        office.reportBindings(
+        fixture.reportBindings(
                 task,
                 NetworkBinding.builder()
                         .containerPort(80)
@@ -250,7 +253,7 @@ class ServiceRegistriesTest extends BalancedFixture {
                 "container port 81",
                 registry("g", "SRV", true).containerName("main").containerPort(81));
         assertInvalid("A or SRV", registry("h", "CNAME", true));
-        office.definition("bridge");
+        fixture.definition("bridge");
         ServiceRegistry address =
                 registry("i", "A", true).containerName("main").containerPort(80).build();
         assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo")

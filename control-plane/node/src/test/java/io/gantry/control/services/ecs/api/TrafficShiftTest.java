@@ -39,7 +39,7 @@ class TrafficShiftTest extends BalancedFixture {
     }
 
     private List<Integer> weights(String rule) {
-        Map<String, Integer> weights = Check.present(ForwardActions.weights(office.log.state(), rule), rule);
+        Map<String, Integer> weights = Check.present(ForwardActions.weights(fixture.log.state(), rule), rule);
         return List.of(weights.getOrDefault(BLUE, 0), weights.getOrDefault(GREEN, 0));
     }
 
@@ -86,7 +86,7 @@ class TrafficShiftTest extends BalancedFixture {
     @Test
     void aFirstDeploymentLeavesRulesThatServeItAsTheyAre() {
         serveWith(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1));
-        assertThat(ForwardActions.weights(office.log.state(), PRODUCTION)).containsOnlyKeys(BLUE);
+        assertThat(ForwardActions.weights(fixture.log.state(), PRODUCTION)).containsOnlyKeys(BLUE);
     }
 
     @Test
@@ -109,7 +109,7 @@ class TrafficShiftTest extends BalancedFixture {
         beginCanary();
         String deployment = service().currentServiceDeployment();
         ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(deployment).stopType("ROLLBACK"));
-        office.submit(new Command.Tick());
+        fixture.submit(new Command.Tick());
 
         assertThat(watch(80)).containsExactly(List.of(100, 0));
         assertThat(weights(TEST)).containsExactly(100, 0);
@@ -166,7 +166,7 @@ class TrafficShiftTest extends BalancedFixture {
 
     @Test
     void aTestRuleForTheAlternateGroupWaitsForTheSecondDeployment() {
-        BalancerRows.listen(office::submit, 83, GREEN);
+        BalancerRows.listen(fixture::submit, 83, GREEN);
         String rule = TEST.replace("/81", "/83");
         var advanced = shifting(PRODUCTION).advancedConfiguration().copy(a -> a.testListenerRule(rule));
         serve(r -> r.loadBalancers(balancer(BLUE).copy(b -> b.advancedConfiguration(advanced)))

@@ -65,8 +65,8 @@ final class PluginClient {
 
     /** What the plugin shows in the end. */
     String end() {
-        await("the end", () -> plugin.lastWord() != null);
-        return String.valueOf(plugin.lastWord());
+        await("the end", () -> plugin.closeReason() != null);
+        return String.valueOf(plugin.closeReason());
     }
 
     static void await(String what, Callable<Boolean> seen) {

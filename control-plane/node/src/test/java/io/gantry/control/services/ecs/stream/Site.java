@@ -15,7 +15,7 @@ import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -51,7 +51,7 @@ final class Site implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     private static final int PATIENCE_SECONDS = 10;
 
-    final World world = new World();
+    final ClusterFixture cluster = new ClusterFixture();
     final WorkerId worker;
     final TaskId task;
     final BlockingQueue<GantryStreamMessage> orders = new LinkedBlockingQueue<>();
@@ -79,10 +79,10 @@ final class Site implements AutoCloseable {
     }
 
     Site(String node, int most, Duration dialLimit, SessionRecorder recorder) throws IOException {
-        worker = worker(world, GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
-        world.connect(worker);
-        task = world.run(worker);
-        world.observe(task, Status.RUNNING);
+        worker = worker(cluster, GantryStreamMessage.CAPABILITY, GantryStreamMessage.TTY_CAPABILITY);
+        cluster.connect(worker);
+        task = cluster.run(worker);
+        cluster.observe(task, Status.RUNNING);
         port = TestPorts.reserve();
         Authentication anybody = request -> request.header("x-amz-security-token") == null
                 ? Identity.ANONYMOUS
@@ -90,13 +90,14 @@ final class Site implements AutoCloseable {
         streams = new Streams(
                 vertx,
                 anybody,
-                new Authorizer(world.log, clock(), List.of()),
+                new Authorizer(cluster.log, clock(), List.of()),
                 virtualThreads,
-                world.log,
+                cluster.log,
                 (told, order) -> orders.add(order),
                 new Streams.Settings(node, "http://" + HOST + ':' + port, most, dialLimit, Duration.ofSeconds(20)),
                 audited::add);
-        channels = new DataChannels(vertx, streams, world.log, clock(), node, neighbours::get, NodeTls.off(), recorder);
+        channels =
+                new DataChannels(vertx, streams, cluster.log, clock(), node, neighbours::get, NodeTls.off(), recorder);
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
         server = new HttpServer(
@@ -153,16 +154,16 @@ final class Site implements AutoCloseable {
     }
 
     /** A machine whose agent says that it can do this. */
-    static WorkerId worker(World world, String... capabilities) {
-        WorkerId id = world.ids.worker();
+    static WorkerId worker(ClusterFixture cluster, String... capabilities) {
+        WorkerId id = cluster.ids.worker();
         var attributes = new TreeMap<String, String>();
         for (String capability : capabilities) {
             attributes.put(capability, "");
         }
-        world.log.apply(new InstanceCommand.RegisterWorker(
+        cluster.log.apply(new InstanceCommand.RegisterWorker(
                 id,
                 false,
-                World.CLUSTER,
+                ClusterFixture.CLUSTER,
                 attributes,
                 List.of(),
                 new Resources(4096, 4096),

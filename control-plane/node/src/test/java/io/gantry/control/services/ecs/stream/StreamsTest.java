@@ -183,9 +183,9 @@ final class StreamsTest {
 
     @Test
     void anAccountLeavesStreamsForAnother() throws Exception {
-        var _ = site.world.log.submit(new Command.CreateAccountKey(
+        var _ = site.cluster.log.submit(new Command.CreateAccountKey(
                 new InstallationIdentity.AccessKey("AKIATENANT", "secret"), "111122223333"));
-        site.world.time.advance(Duration.ofMillis(100));
+        site.cluster.time.advance(Duration.ofMillis(100));
         Pair first = connected();
         assertThat(Site.refusal(site.askForLogs()).getBody().toString()).contains("share of the node's streams");
         first.client().close();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class TargetTest {
-    private final World world = new World();
-    private final WorkerId worker = Site.worker(world, GantryStreamMessage.CAPABILITY);
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final WorkerId worker = Site.worker(cluster, GantryStreamMessage.CAPABILITY);
 
     private static StreamRequest ask(Kind kind, String... parameters) {
         Map<String, List<String>> all = new TreeMap<>();
-        all.put("cluster", List.of(World.CLUSTER));
+        all.put("cluster", List.of(ClusterFixture.CLUSTER));
         if (kind == Kind.EXEC) {
             all.put("command", List.of("id"));
         }
@@ -34,15 +34,15 @@ final class TargetTest {
 
     private String refusal(Kind kind, String... parameters) {
         StreamRefused refused =
-                catchThrowableOfType(StreamRefused.class, () -> Target.of(world.log.ecs(), ask(kind, parameters)));
+                catchThrowableOfType(StreamRefused.class, () -> Target.of(cluster.log.ecs(), ask(kind, parameters)));
         assertThat(refused).as("refusal").isNotNull();
         return refused.status() + " " + refused.code() + ": " + refused.text();
     }
 
     private TaskId running() {
-        world.connect(worker);
-        TaskId task = world.run(worker);
-        world.observe(task, Status.RUNNING);
+        cluster.connect(worker);
+        TaskId task = cluster.run(worker);
+        cluster.observe(task, Status.RUNNING);
         return task;
     }
 
@@ -51,7 +51,7 @@ final class TargetTest {
         String id = running().toString();
         for (String name : List.of(
                 id, id.substring(0, 9), id.substring(0, 31), "arn:aws:ecs:us-east-1:123456789012:task/demo/" + id)) {
-            Target target = Target.of(world.log.ecs(), ask(Kind.EXEC, "task", name));
+            Target target = Target.of(cluster.log.ecs(), ask(Kind.EXEC, "task", name));
             assertThat(target.taskArn()).endsWith("task/demo/" + id);
             assertThat(target.container()).isEqualTo("main");
             assertThat(target.worker()).isEqualTo(worker);
@@ -74,7 +74,7 @@ final class TargetTest {
     @Test
     void tasksThatBeginAlikeAreListed() {
         String one = running().toString();
-        String two = world.run(worker).toString();
+        String two = cluster.run(worker).toString();
         assertThat(one.charAt(0)).isEqualTo(two.charAt(0));
         assertThat(refusal(Kind.LOGS, "task", one.substring(0, 1)))
                 .startsWith("409 AmbiguousTaskException")
@@ -83,16 +83,16 @@ final class TargetTest {
 
     @Test
     void commandsNeedARunningContainerAndLogsDoNot() {
-        world.connect(worker);
-        TaskId task = world.run(worker);
+        cluster.connect(worker);
+        TaskId task = cluster.run(worker);
         assertThat(refusal(Kind.EXEC, "task", task.toString())).contains("is PENDING");
-        world.observe(task, Status.RUNNING);
-        world.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough of it"));
-        world.observe(task, Status.STOPPED);
+        cluster.observe(task, Status.RUNNING);
+        cluster.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough of it"));
+        cluster.observe(task, Status.STOPPED);
         assertThat(refusal(Kind.EXEC, "task", task.toString()))
                 .startsWith("409 TaskNotRunningException")
                 .contains("STOPPED: enough of it");
-        assertThat(Target.of(world.log.ecs(), ask(Kind.LOGS, "task", task.toString()))
+        assertThat(Target.of(cluster.log.ecs(), ask(Kind.LOGS, "task", task.toString()))
                         .worker())
                 .isEqualTo(worker);
     }
@@ -102,15 +102,15 @@ final class TargetTest {
         TaskId task = running();
         assertThat(refusal(Kind.EXEC, "task", task.toString(), "tty", "true"))
                 .startsWith("409 TtyNotSupportedException");
-        long session = world.connect(worker);
-        world.log.apply(new InstanceCommand.DisconnectWorker(worker, session));
+        long session = cluster.connect(worker);
+        cluster.log.apply(new InstanceCommand.DisconnectWorker(worker, session));
         assertThat(refusal(Kind.LOGS, "task", task.toString()))
                 .startsWith("409 WorkerNotConnectedException")
                 .contains(worker.toString());
 
-        WorkerId amazons = world.worker();
-        world.connect(amazons);
-        TaskId other = world.run(amazons);
+        WorkerId amazons = cluster.worker();
+        cluster.connect(amazons);
+        TaskId other = cluster.run(amazons);
         assertThat(refusal(Kind.LOGS, "task", other.toString())).startsWith("409 WorkerTooOldException");
     }
 

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.agent.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.state.AccountSetting;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -15,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 class LogDefaultsTest {
-    private final Lab lab = new Lab(1);
+    private final CoreFixture fixture = new CoreFixture(1);
 
     private @Nullable LogConfiguration sent(@Nullable LogConfiguration logging) {
         var definition = TaskDefinition.builder()
@@ -26,9 +26,9 @@ class LogDefaultsTest {
                         .logConfiguration(logging)
                         .build())
                 .build();
-        var key = lab.definition(definition, Lab.SMALL);
-        TaskDefinitionRow row = Check.present(lab.state().taskDefinitions().get(key), key);
-        return LogDefaults.of(lab.state(), Check.present(lab.state().realm(), "realm"), row)
+        var key = fixture.definition(definition, CoreFixture.SMALL);
+        TaskDefinitionRow row = Check.present(fixture.state().taskDefinitions().get(key), key);
+        return LogDefaults.of(fixture.state(), Check.present(fixture.state().realm(), "realm"), row)
                 .definition()
                 .containerDefinitions()
                 .getFirst()
@@ -48,7 +48,7 @@ class LogDefaultsTest {
 
     private void choose(String principal, String mode) {
         var key = new AccountSetting.Key("arn:aws:iam::123456789012:" + principal, AccountSetting.LOG_MODE);
-        lab.apply(new ClusterCommand.PutAccountSetting(new AccountSetting(key, mode)));
+        fixture.apply(new ClusterCommand.PutAccountSetting(new AccountSetting(key, mode)));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.Resources;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -37,40 +37,40 @@ import tools.jackson.databind.json.JsonMapper;
 class PayloadMembersTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
-    private final World world = new World();
+    private final ClusterFixture cluster = new ClusterFixture();
     private final Payloads payloads = new Payloads(
             new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S")));
 
-    private AcsTask told(TaskDefinition definition, @Nullable TaskOverride overrides) {
-        return told(definition, overrides, "EC2");
+    private AcsTask payload(TaskDefinition definition, @Nullable TaskOverride overrides) {
+        return payload(definition, overrides, "EC2");
     }
 
-    private AcsTask told(TaskDefinition definition, @Nullable TaskOverride overrides, String launchType) {
+    private AcsTask payload(TaskDefinition definition, @Nullable TaskOverride overrides, String launchType) {
         var size = new Footprint(new Resources(1, 1), List.of(), List.of());
-        Reply registered = world.log
+        Reply registered = cluster.log
                 .apply(new DefinitionCommand.RegisterTaskDefinition(
                         definition.toBuilder().family("full").build(), List.of(), size))
                 .reply();
         var key = ((EcsReply.Registered) registered).key();
         TaskDefinitionRow row =
-                Objects.requireNonNull(world.log.ecs().taskDefinitions().get(key));
-        var worker = world.worker();
-        world.connect(worker);
-        var start = new Start(world.ids.task(), worker, Launches.containers(row, world.ids));
-        world.log.apply(new TaskCommand.RunTasks(
-                World.CLUSTER,
+                Objects.requireNonNull(cluster.log.ecs().taskDefinitions().get(key));
+        var worker = cluster.worker();
+        cluster.connect(worker);
+        var start = new Start(cluster.ids.task(), worker, Launches.containers(row, cluster.ids));
+        cluster.log.apply(new TaskCommand.RunTasks(
+                ClusterFixture.CLUSTER,
                 key,
                 null,
                 "",
                 false,
                 new Launch("g", null, launchType, overrides, false, List.of(), false, size),
                 List.of(start)));
-        Task task = Objects.requireNonNull(world.log.ecs().tasks().get(start.task()));
+        Task task = Objects.requireNonNull(cluster.log.ecs().tasks().get(start.task()));
         return payloads.run(task, row, Map.of());
     }
 
-    private AcsContainer told(ContainerDefinition.Builder container) {
-        return told(
+    private AcsContainer payload(ContainerDefinition.Builder container) {
+        return payload(
                         TaskDefinition.builder()
                                 .containerDefinitions(container.build())
                                 .build(),
@@ -95,14 +95,14 @@ class PayloadMembersTest {
     void aLogRouterHasItsTypeAndOptions() {
         var options = Map.of("enable-ecs-log-metadata", "false");
         AcsContainer router =
-                told(container().firelensConfiguration(f -> f.type("fluentd").options(options)));
+                payload(container().firelensConfiguration(f -> f.type("fluentd").options(options)));
         assertThat(router.firelensConfiguration())
                 .isEqualTo(new AcsContainer.FirelensConfiguration("fluentd", options));
     }
 
     @Test
     void aSmallContainerHasWhatAgentsExpectOfEach() {
-        AcsContainer container = told(container());
+        AcsContainer container = payload(container());
         assertThat(container.essential()).isTrue();
         assertThat(container.cpu()).isZero();
         assertThat(container.memory()).isEqualTo(64);
@@ -125,7 +125,7 @@ class PayloadMembersTest {
                 .ipcMode("host")
                 .networkMode("none")
                 .build();
-        AcsTask task = told(definition, null);
+        AcsTask task = payload(definition, null);
         assertThat(task.cpu()).isEqualTo(0.25);
         assertThat(task.memory()).isEqualTo(512);
         assertThat(task.pidMode()).isEqualTo("task");
@@ -136,7 +136,7 @@ class PayloadMembersTest {
         assertThat(host.has("PidMode")).isFalse();
         assertThat(host.has("IpcMode")).isFalse();
         assertThat(host.path("NetworkMode").asString()).isEqualTo("none");
-        assertThat(told(
+        assertThat(payload(
                         definition,
                         TaskOverride.builder().cpu("1024").memory("2048").build()))
                 .extracting(AcsTask::cpu, AcsTask::memory)
@@ -145,10 +145,10 @@ class PayloadMembersTest {
 
     @Test
     void aRestartPolicyIsToldWithItsPeriod() {
-        assertThat(told(container().restartPolicy(r -> r.enabled(true).ignoredExitCodes(0, 2)))
+        assertThat(payload(container().restartPolicy(r -> r.enabled(true).ignoredExitCodes(0, 2)))
                         .restartPolicy())
                 .isEqualTo(new AcsContainer.RestartPolicy(true, List.of(0, 2), 300));
-        assertThat(told(container().restartPolicy(r -> r.enabled(false).restartAttemptPeriod(60)))
+        assertThat(payload(container().restartPolicy(r -> r.enabled(false).restartAttemptPeriod(60)))
                         .restartPolicy())
                 .isEqualTo(new AcsContainer.RestartPolicy(false, List.of(), 60));
     }
@@ -156,15 +156,15 @@ class PayloadMembersTest {
     @Test
     void anImageIsToldWithItsLogin() {
         var secret = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:hub-x";
-        assertThat(told(container().repositoryCredentials(r -> r.credentialsParameter(secret)))
+        assertThat(payload(container().repositoryCredentials(r -> r.credentialsParameter(secret)))
                         .registryAuthentication())
                 .isEqualTo(new AcsContainer.RegistryAuthentication(
                         "asm", null, new AcsContainer.AsmAuthData(secret, "eu-west-1")));
-        assertThat(told(container().repositoryCredentials(r -> r.credentialsParameter("hub")))
+        assertThat(payload(container().repositoryCredentials(r -> r.credentialsParameter("hub")))
                         .registryAuthentication())
                 .isEqualTo(new AcsContainer.RegistryAuthentication(
                         "asm", null, new AcsContainer.AsmAuthData("hub", "us-east-1")));
-        assertThat(told(container().image("123456789012.dkr.ecr.eu-west-1.amazonaws.com/a:1"))
+        assertThat(payload(container().image("123456789012.dkr.ecr.eu-west-1.amazonaws.com/a:1"))
                         .registryAuthentication())
                 .isEqualTo(new AcsContainer.RegistryAuthentication(
                         "ecr", new AcsContainer.EcrAuthData("123456789012", "eu-west-1", null, false), null));
@@ -185,7 +185,7 @@ class PayloadMembersTest {
                         v -> v.name("engine").dockerVolumeConfiguration(shared),
                         v -> v.name("plain").dockerVolumeConfiguration(d -> {}))
                 .build();
-        List<AcsVolume> volumes = told(definition, null).volumes();
+        List<AcsVolume> volumes = payload(definition, null).volumes();
         assertThat(volumes)
                 .containsExactly(
                         AcsVolume.bind("dir", "/srv"),
@@ -199,7 +199,7 @@ class PayloadMembersTest {
 
     @Test
     void portsAndEnvironmentFilesAreToldAsGiven() {
-        AcsContainer container = told(container()
+        AcsContainer container = payload(container()
                 .portMappings(
                         p -> p.containerPort(53).hostPort(0).protocol("udp"),
                         p -> p.containerPortRange("80-90").protocol("tcp"))
@@ -214,7 +214,7 @@ class PayloadMembersTest {
 
     @Test
     void whatDockerTakesIsWrittenAsItsJson() {
-        AcsContainer container = told(container()
+        AcsContainer container = payload(container()
                 .memoryReservation(32)
                 .hostname("h")
                 .user("1:2")
@@ -257,7 +257,7 @@ class PayloadMembersTest {
 
     @Test
     void linuxParametersAreWrittenAsDockerTakesThem() {
-        AcsContainer container = told(container()
+        AcsContainer container = payload(container()
                 .linuxParameters(l -> l.capabilities(c -> c.add("ALL").drop("MKNOD"))
                         .initProcessEnabled(true)
                         .sharedMemorySize(64)
@@ -278,7 +278,7 @@ class PayloadMembersTest {
                                    "CgroupPermissions": "rwm"}],
                                  "Tmpfs": {"/t": "ro,noexec,size=2m"}}
                                 """));
-        assertThat(hostConfig(told(container().linuxParameters(l -> l.swappiness(10))))
+        assertThat(hostConfig(payload(container().linuxParameters(l -> l.swappiness(10))))
                         .has("MemorySwappiness"))
                 .isFalse();
     }
@@ -306,7 +306,7 @@ class PayloadMembersTest {
                 TaskDefinition.builder().containerDefinitions(defined).build();
         TaskOverride overrides =
                 TaskOverride.builder().containerOverrides(override).build();
-        AcsContainer container = told(definition, overrides).containers().getFirst();
+        AcsContainer container = payload(definition, overrides).containers().getFirst();
         assertThat(container.cpu()).isEqualTo(20);
         assertThat(container.memory()).isEqualTo(128);
         assertThat(container.command()).containsExactly("b", "c");
@@ -319,7 +319,7 @@ class PayloadMembersTest {
 
     @Test
     void anOverrideWithoutACommandKeepsTheDefinitions() {
-        AcsContainer container = told(
+        AcsContainer container = payload(
                         TaskDefinition.builder()
                                 .containerDefinitions(container().command("a").build())
                                 .build(),
@@ -341,11 +341,11 @@ class PayloadMembersTest {
         TaskOverride larger =
                 TaskOverride.builder().ephemeralStorage(e -> e.sizeInGiB(200)).build();
 
-        AcsTask task = told(plain, null, "FARGATE");
+        AcsTask task = payload(plain, null, "FARGATE");
         assertThat(task.containers().getFirst().environment()).containsEntry("AWS_EXECUTION_ENV", "AWS_ECS_FARGATE");
         assertThat(task.ephemeralStorageMib()).isEqualTo(20_480);
-        assertThat(told(large, null, "FARGATE").ephemeralStorageMib()).isEqualTo(30_720);
-        assertThat(told(large, larger, "FARGATE").ephemeralStorageMib()).isEqualTo(204_800);
-        assertThat(told(large, null, "EC2").ephemeralStorageMib()).isNull();
+        assertThat(payload(large, null, "FARGATE").ephemeralStorageMib()).isEqualTo(30_720);
+        assertThat(payload(large, larger, "FARGATE").ephemeralStorageMib()).isEqualTo(204_800);
+        assertThat(payload(large, null, "EC2").ephemeralStorageMib()).isNull();
     }
 }

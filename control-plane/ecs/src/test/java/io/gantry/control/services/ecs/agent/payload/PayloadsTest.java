@@ -7,7 +7,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
@@ -24,18 +24,18 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 class PayloadsTest {
     private static final String DIGEST = "sha256:" + "a".repeat(64);
 
-    private final Lab lab = new Lab(21);
+    private final CoreFixture fixture = new CoreFixture(21);
 
     private AcsTask payload(TaskId id) {
-        Task task = lab.task(id);
-        var row = Check.present(lab.state().taskDefinitions().get(task.taskDefinition()), "definition");
-        var payloads = new Payloads(Check.present(lab.state().realm(), "realm"));
-        return payloads.run(task, row, lab.state().imageDigests(task));
+        Task task = fixture.task(id);
+        var row = Check.present(fixture.state().taskDefinitions().get(task.taskDefinition()), "definition");
+        var payloads = new Payloads(Check.present(fixture.state().realm(), "realm"));
+        return payloads.run(task, row, fixture.state().imageDigests(task));
     }
 
     private TaskId placed() {
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
-        return ((EcsReply.Started) lab.apply(Check.present(plan, "plan")))
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
+        return ((EcsReply.Started) fixture.apply(Check.present(plan, "plan")))
                 .started()
                 .getFirst();
     }
@@ -50,30 +50,30 @@ class PayloadsTest {
 
     @Test
     void laterTasksOfADeploymentGetTheContentThatTheFirstHasFound() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         var definition = TaskDefinition.builder()
                 .family("web")
                 .containerDefinitions(container("main", "registry:5000/team/web:latest"), container("side", "busybox"))
                 .build();
-        var key = lab.definition(definition, Lab.SMALL);
-        lab.createService(key, 1, 0, 200);
+        var key = fixture.definition(definition, CoreFixture.SMALL);
+        fixture.createService(key, 1, 0, 200);
         TaskId first = placed();
         assertThat(payload(first).containers())
                 .extracting(AcsContainer::image)
                 .containsExactly("registry:5000/team/web:latest", "busybox");
-        lab.report(
+        fixture.report(
                 first,
                 Status.PENDING,
                 null,
                 new ContainerSeen("main", Status.PENDING, null, null, null, DIGEST, null, null),
                 new ContainerSeen("side", Status.PENDING, null, null, null, DIGEST, null, null));
 
-        lab.updateService(key, 2, false);
+        fixture.updateService(key, 2, false);
         assertThat(payload(placed()).containers())
                 .extracting(AcsContainer::image)
                 .containsExactly("registry:5000/team/web@" + DIGEST, "busybox@" + DIGEST);
 
-        lab.updateService(key, 3, true);
+        fixture.updateService(key, 3, true);
         assertThat(payload(placed()).containers())
                 .as("a new deployment asks the registry again")
                 .extracting(AcsContainer::image)
@@ -82,14 +82,14 @@ class PayloadsTest {
 
     @Test
     void gpusAreToldByIdToTheContainersThatHaveThem() {
-        var worker = lab.worker(4096, 4096, Map.of(), List.of("g0", "g1", "g2"));
+        var worker = fixture.worker(4096, 4096, Map.of(), List.of("g0", "g1", "g2"));
         var definition = TaskDefinition.builder()
                 .family("train")
                 .containerDefinitions(container("log", "busybox"), gpus("a", "1"), gpus("b", "2"))
                 .build();
         var footprint = new Footprint(new Resources(1, 1), List.of(), List.of(), 3);
-        var key = lab.definition(definition, footprint);
-        TaskId task = lab.started(lab.apply(lab.run(key, worker, null)));
+        var key = fixture.definition(definition, footprint);
+        TaskId task = fixture.started(fixture.apply(fixture.run(key, worker, null)));
         assertThat(payload(task).associations())
                 .containsExactly(
                         new AcsTask.Association("g0", "gpu", null, List.of("a")),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.acs.TcsMessage.InstanceStatus;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -13,14 +13,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ImpairmentReporterTest {
-    private final World world = new World();
-    private final ImpairmentReporter reporter = new ImpairmentReporter(world.log);
-    private final WorkerId id = world.worker();
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final ImpairmentReporter reporter = new ImpairmentReporter(cluster.log);
+    private final WorkerId id = cluster.worker();
 
     @BeforeEach
     void level() {
-        var _ = world.log.submit(new Command.RaiseLevel(3));
-        world.time.advance(Duration.ofSeconds(1));
+        var _ = cluster.log.submit(new Command.RaiseLevel(3));
+        cluster.time.advance(Duration.ofSeconds(1));
     }
 
     /** Without a reason, as Amazon's agent does. */
@@ -31,15 +31,15 @@ class ImpairmentReporterTest {
     private void report(String type, String status, String reason) {
         var part = new InstanceStatus(type, status, reason, null, null);
         reporter.report(
-                world.log.state(),
-                world.log.ecs().realm().home(),
+                cluster.log.state(),
+                cluster.log.ecs().realm().home(),
                 id,
-                InstanceStatuses.health(List.of(part), world.time.nowMillis()));
-        world.time.advance(Duration.ofSeconds(1));
+                InstanceStatuses.health(List.of(part), cluster.time.nowMillis()));
+        cluster.time.advance(Duration.ofSeconds(1));
     }
 
     private Worker worker() {
-        return world.log.ecs().workers().get(id);
+        return cluster.log.ecs().workers().get(id);
     }
 
     @Test
@@ -49,7 +49,7 @@ class ImpairmentReporterTest {
         assertThat(worker().impaired()).isFalse();
 
         report("ContainerRuntime", "IMPAIRED");
-        world.time.advance(Duration.ofMinutes(1));
+        cluster.time.advance(Duration.ofMinutes(1));
         report("ContainerRuntime", "INSUFFICIENT_DATA");
         assertThat(worker().impairment().reason()).contains("container runtime");
 
@@ -60,25 +60,25 @@ class ImpairmentReporterTest {
     @Test
     void aChangedReasonIsStored() {
         report("ContainerRuntime", "IMPAIRED", "no engine");
-        world.time.advance(Duration.ofMinutes(1));
+        cluster.time.advance(Duration.ofMinutes(1));
         report("ContainerRuntime", "IMPAIRED", "x".repeat(199) + "\uD83D\uDCBE");
         assertThat(worker().impairment().reason()).isEqualTo("x".repeat(199));
     }
 
     @Test
     void aFlappingWorkerWritesFewEntries() {
-        long before = world.log.state().sequence();
+        long before = cluster.log.state().sequence();
         for (int second = 0; second < 150; second++) {
             report("ContainerRuntime", second % 2 == 0 ? "IMPAIRED" : "OK");
         }
-        assertThat(world.log.state().sequence() - before).isBetween(2L, 20L);
+        assertThat(cluster.log.state().sequence() - before).isBetween(2L, 20L);
     }
 
     @Test
     void aReportThatTheLogDoesNotTakeIsMadeUpForByTheNext() {
-        world.log.fail(true);
+        cluster.log.fail(true);
         report("ContainerRuntime", "IMPAIRED");
-        world.log.fail(false);
+        cluster.log.fail(false);
         report("ContainerRuntime", "IMPAIRED");
         assertThat(worker().impaired()).isTrue();
     }

@@ -9,7 +9,7 @@ import io.gantry.common.doctor.Probe;
 import io.gantry.common.doctor.Probe.Kind;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command.SetPolicy;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +17,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class WorkerReportsTest {
-    private final Lab lab = new Lab(1);
-    private final WorkerReports reports = new WorkerReports(() -> lab.state().state(), lab.time);
+    private final CoreFixture fixture = new CoreFixture(1);
+    private final WorkerReports reports =
+            new WorkerReports(() -> fixture.state().state(), fixture.time);
 
     private WorkerId worker(String tunnel) {
-        return lab.worker(
+        return fixture.worker(
                 1,
                 1,
                 Map.of(
@@ -62,7 +63,7 @@ final class WorkerReportsTest {
     void workersThatEncryptProbeWireGuardInstead() {
         WorkerId own = worker("10.0.0.1:8703");
         worker("10.0.0.2:9000");
-        lab.apply(new SetPolicy(lab.state().state().policy().withTrafficEncryption(true)));
+        fixture.apply(new SetPolicy(fixture.state().state().policy().withTrafficEncryption(true)));
         assertThat(report(own))
                 .filteredOn(probe -> probe.kind() != Kind.VRRP)
                 .containsExactlyInAnyOrder(
@@ -87,7 +88,7 @@ final class WorkerReportsTest {
         CheckReport stored = reports.all().getFirst().report();
         assertThat(stored.failed()).containsExactly(planned);
         assertThat(stored.addresses()).isEmpty();
-        lab.time.skip(Duration.ofMinutes(4));
+        fixture.time.skip(Duration.ofMinutes(4));
         assertThat(reports.all()).isEmpty();
     }
 }

@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.core.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Map;
 import java.util.Set;
@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CapacityTest {
-    private final Lab lab = new Lab(1);
+    private final CoreFixture fixture = new CoreFixture(1);
 
     /** Everything that a worker with these attributes serves. */
     private Set<String> served(Map<String, String> attributes) {
-        Worker worker = lab.machine(lab.worker(1024, 1024, attributes));
+        Worker worker = fixture.machine(fixture.worker(1024, 1024, attributes));
         var served = new TreeSet<String>();
         Stream.of("EC2", "FARGATE", "EXTERNAL")
                 .filter(type -> Capacity.of(type, null).has(worker))
@@ -57,7 +57,7 @@ class CapacityTest {
 
     @Test
     void aZoneNarrowsItDown() {
-        Worker worker = lab.machine(lab.worker(1, 1, Map.of("ecs.availability-zone", "a")));
+        Worker worker = fixture.machine(fixture.worker(1, 1, Map.of("ecs.availability-zone", "a")));
         assertThat(Capacity.of("EC2", null).in("a").has(worker)).isTrue();
         assertThat(Capacity.of("EC2", null).in("b").has(worker)).isFalse();
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.dryrun.DryRun.Result;
@@ -20,24 +20,25 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DryRunTest {
-    private final Lab lab = new Lab(11);
-    private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(11);
+    private final TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
 
     private Result play(Command command) {
-        ClusterState before = lab.state();
-        Result result = DryRun.of(before, command, lab.ids, lab.random);
-        assertThat(lab.state()).isSameAs(before);
-        Audit.check(result.after());
+        ClusterState before = fixture.state();
+        Result result = DryRun.of(before, command, fixture.ids, fixture.random);
+        assertThat(fixture.state()).isSameAs(before);
+        StateInvariants.check(result.after());
         return result;
     }
 
     /** Lets the service have what it wants, in earnest. */
     private void grow(int desired) {
-        lab.createService(app, 0, 100, 200);
-        Service service = lab.service();
-        Command update = new ServiceCommand.UpdateService(Lab.WEB, service.version(), service.spec(), desired, app, 0);
+        fixture.createService(app, 0, 100, 200);
+        Service service = fixture.service();
+        Command update =
+                new ServiceCommand.UpdateService(CoreFixture.WEB, service.version(), service.spec(), desired, app, 0);
         Result result = play(update);
-        lab.become(result.after());
+        fixture.setState(result.after());
     }
 
     private static long starts(Result result) {
@@ -50,12 +51,12 @@ class DryRunTest {
 
     @Test
     void anUpdateIsFollowedToItsEnd() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         grow(3);
-        TaskDefinitionKey next = lab.definition("app", Lab.SMALL);
-        Service service = lab.service();
+        TaskDefinitionKey next = fixture.definition("app", CoreFixture.SMALL);
+        Service service = fixture.service();
         Result result = play(new ServiceCommand.UpdateService(
-                Lab.WEB, service.version(), service.spec(), 3, next, lab.ids.deployment()));
+                CoreFixture.WEB, service.version(), service.spec(), 3, next, fixture.ids.deployment()));
         assertThat(result.settled()).isTrue();
         assertThat(starts(result)).isEqualTo(3);
         assertThat(stops(result)).isEqualTo(3);
@@ -67,8 +68,8 @@ class DryRunTest {
 
     @Test
     void drainingMovesTasksElsewhere() {
-        WorkerId a = lab.worker(4096, 4096, Map.of());
-        WorkerId b = lab.worker(4096, 4096, Map.of());
+        WorkerId a = fixture.worker(4096, 4096, Map.of());
+        WorkerId b = fixture.worker(4096, 4096, Map.of());
         grow(4);
         Result result = play(new InstanceCommand.SetWorkerStatus(List.of(a), Worker.Status.DRAINING));
         assertThat(result.settled()).isTrue();
@@ -80,10 +81,11 @@ class DryRunTest {
 
     @Test
     void whatCannotBePlacedIsSaid() {
-        lab.worker(512, 4096, Map.of());
+        fixture.worker(512, 4096, Map.of());
         grow(2);
-        Service service = lab.service();
-        Result result = play(new ServiceCommand.UpdateService(Lab.WEB, service.version(), service.spec(), 5, app, 0));
+        Service service = fixture.service();
+        Result result =
+                play(new ServiceCommand.UpdateService(CoreFixture.WEB, service.version(), service.spec(), 5, app, 0));
         assertThat(starts(result)).isZero();
         assertThat(result.steps().getFirst().events())
                 .first()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.event.EcsEvent.DeploymentChanged;
 import io.gantry.control.services.ecs.core.event.EcsEvent.ServiceAction;
@@ -23,14 +23,14 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class EventDeriverTest {
-    private final Lab lab = new Lab(5);
-    private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-    private ClusterState told = lab.state();
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+    private ClusterState previous = fixture.state();
 
     /** What has happened since the question before. */
-    private List<String> news() {
-        List<EcsEvent> found = EventDeriver.between(told, lab.state());
-        told = lab.state();
+    private List<String> newEvents() {
+        List<EcsEvent> found = EventDeriver.between(previous, fixture.state());
+        previous = fixture.state();
         return found.stream().map(EventDeriverTest::text).toList();
     }
 
@@ -52,56 +52,57 @@ class EventDeriverTest {
     /** One plan and one report of each task that it concerns, a command each. */
     private List<String> work(Status end) {
         var events = new ArrayList<String>();
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
         if (plan != null) {
-            lab.apply(plan);
-            events.addAll(news());
+            fixture.apply(plan);
+            events.addAll(newEvents());
         }
-        List<Task> waiting = lab.state()
-                .aliveOf(Lab.WEB)
+        List<Task> waiting = fixture.state()
+                .aliveOf(CoreFixture.WEB)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                 .toList();
         for (Task task : waiting) {
-            lab.observe(task.id(), task.wanted() ? end : Status.STOPPED, null);
-            events.addAll(news());
+            fixture.observe(task.id(), task.wanted() ? end : Status.STOPPED, null);
+            events.addAll(newEvents());
         }
         return events;
     }
 
     @Test
     void eachChangeOfATaskIsToldOnce() {
-        WorkerId machine = lab.worker(1024, 1024, Map.of());
-        assertThat(news()).containsExactly("machine 2");
-        TaskId task = lab.started(lab.apply(lab.run(web, machine, null)));
-        assertThat(news()).containsExactly("task 1 PENDING", "machine 3");
-        lab.observe(task, Status.RUNNING, null);
-        assertThat(news()).containsExactly("task 2 RUNNING");
-        lab.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
-        assertThat(news()).containsExactly("task 3 RUNNING");
-        lab.observe(task, Status.STOPPED, 0);
-        assertThat(news()).containsExactly("task 4 STOPPED", "machine 4");
-        lab.observe(task, Status.STOPPED, 0);
-        lab.pass(Duration.ofSeconds(1));
-        assertThat(news()).as("nothing has changed").isEmpty();
-        lab.pass(Duration.ofDays(2));
-        assertThat(lab.state().tasks().size()).isZero();
-        assertThat(news()).as("that it is forgotten is no event").isEmpty();
+        WorkerId machine = fixture.worker(1024, 1024, Map.of());
+        assertThat(newEvents()).containsExactly("machine 2");
+        TaskId task = fixture.started(fixture.apply(fixture.run(web, machine, null)));
+        assertThat(newEvents()).containsExactly("task 1 PENDING", "machine 3");
+        fixture.observe(task, Status.RUNNING, null);
+        assertThat(newEvents()).containsExactly("task 2 RUNNING");
+        fixture.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        assertThat(newEvents()).containsExactly("task 3 RUNNING");
+        fixture.observe(task, Status.STOPPED, 0);
+        assertThat(newEvents()).containsExactly("task 4 STOPPED", "machine 4");
+        fixture.observe(task, Status.STOPPED, 0);
+        fixture.pass(Duration.ofSeconds(1));
+        assertThat(newEvents()).as("nothing has changed").isEmpty();
+        fixture.pass(Duration.ofDays(2));
+        assertThat(fixture.state().tasks().size()).isZero();
+        assertThat(newEvents()).as("that it is forgotten is no event").isEmpty();
     }
 
     @Test
     void aServiceTellsWhatItsDiarySays() {
-        lab.createService(web, 1, 100, 200);
-        assertThat(news()).containsExactly("IN_PROGRESS: ECS deployment ecs-svc/N in progress.");
-        lab.worker(128, 4096, Map.of());
-        news();
+        fixture.createService(web, 1, 100, 200);
+        assertThat(newEvents()).containsExactly("IN_PROGRESS: ECS deployment ecs-svc/N in progress.");
+        fixture.worker(128, 4096, Map.of());
+        newEvents();
         assertThat(work(Status.RUNNING)).containsExactly("SERVICE_TASK_PLACEMENT_FAILURE: RESOURCE:CPU");
-        lab.worker(4096, 4096, Map.of());
-        news();
+        fixture.worker(4096, 4096, Map.of());
+        newEvents();
         assertThat(work(Status.RUNNING)).containsExactly("task 1 PENDING", "machine 3", "task 2 RUNNING");
-        lab.pass(Duration.ofSeconds(40));
-        assertThat(news()).containsExactly("COMPLETED: ECS deployment ecs-svc/N completed.", "SERVICE_STEADY_STATE");
-        lab.updateService(web, 0, false);
-        news();
+        fixture.pass(Duration.ofSeconds(40));
+        assertThat(newEvents())
+                .containsExactly("COMPLETED: ECS deployment ecs-svc/N completed.", "SERVICE_STEADY_STATE");
+        fixture.updateService(web, 0, false);
+        newEvents();
         assertThat(work(Status.RUNNING))
                 .containsExactly(
                         "task 3 RUNNING", "TASKS_STOPPED of 1", "task 4 STOPPED", "machine 4", "SERVICE_STEADY_STATE");
@@ -109,18 +110,18 @@ class EventDeriverTest {
 
     @Test
     void aDeploymentThatFailsIsToldEvenIfNothingIsLeftOfIt() {
-        lab.worker(4096, 4096, Map.of());
-        lab.createService(
+        fixture.worker(4096, 4096, Map.of());
+        fixture.createService(
                 web, 1, d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
         work(Status.RUNNING);
-        lab.pass(Duration.ofSeconds(40));
-        news();
-        lab.updateService(lab.definition("web", Lab.SMALL), 1, true);
+        fixture.pass(Duration.ofSeconds(40));
+        newEvents();
+        fixture.updateService(fixture.definition("web", CoreFixture.SMALL), 1, true);
         var events = new ArrayList<String>();
         for (int i = 0; i < 10; i++) {
             events.addAll(work(Status.STOPPED));
-            lab.pass(Duration.ofMinutes(20));
-            events.addAll(news());
+            fixture.pass(Duration.ofMinutes(20));
+            events.addAll(newEvents());
         }
         assertThat(events)
                 .containsSubsequence(

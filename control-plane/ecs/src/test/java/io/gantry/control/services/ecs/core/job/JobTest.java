@@ -6,7 +6,7 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -26,11 +26,11 @@ class JobTest {
     private static final String WAIT = "gantry:wait-for-capacity=10m";
     private static final Footprint BIG = new Footprint(new Resources(1024, 512), List.of(), List.of());
 
-    private final Shift shift = new Shift(1);
-    private final Lab lab = shift.lab;
+    private final JobDriver driver = new JobDriver(1);
+    private final CoreFixture fixture = driver.fixture;
 
     private TaskId retryOf(TaskId failed) {
-        return shift.waiting().stream()
+        return driver.waiting().stream()
                 .filter(job -> job.tag(JobTags.RETRY_OF).equals(failed.toString()))
                 .map(Job::id)
                 .findFirst()
@@ -38,50 +38,52 @@ class JobTest {
     }
 
     private int pending() {
-        var cluster = lab.state().clusters().get(Lab.CLUSTER);
+        var cluster = fixture.state().clusters().get(CoreFixture.CLUSTER);
         return cluster == null ? -1 : cluster.pending();
     }
 
     @Test
     void aTaskWithoutRoomWaitsAndIsPlacedOnceAWorkerComes() {
-        TaskId task = shift.run(WAIT);
-        assertThat(shift.place()).isEmpty();
-        assertThat(shift.waits(task)).isTrue();
+        TaskId task = driver.run(WAIT);
+        assertThat(driver.place()).isEmpty();
+        assertThat(driver.waits(task)).isTrue();
         assertThat(pending()).isEqualTo(1);
-        long created = lab.state().nowMillis();
-        shift.pass(Duration.ofMinutes(5));
-        WorkerId worker = shift.worker(1);
-        assertThat(shift.place()).containsExactly(task);
-        assertThat(lab.task(task).worker()).isEqualTo(worker);
-        assertThat(lab.task(task).times().createdAt()).isEqualTo(created);
+        long created = fixture.state().nowMillis();
+        driver.pass(Duration.ofMinutes(5));
+        WorkerId worker = driver.worker(1);
+        assertThat(driver.place()).containsExactly(task);
+        assertThat(fixture.task(task).worker()).isEqualTo(worker);
+        assertThat(fixture.task(task).times().createdAt()).isEqualTo(created);
         assertThat(pending()).isEqualTo(1);
-        shift.pass(Duration.ofMinutes(10));
-        assertThat(shift.isPlaced(task))
+        driver.pass(Duration.ofMinutes(10));
+        assertThat(driver.isPlaced(task))
                 .as("its time to wait is over, and does not matter")
                 .isTrue();
     }
 
     @Test
     void theOldestIsPlacedFirstAndOtherKindsMayPassWhatDoesNotFit() {
-        TaskId big = Shift.started(shift.run(shift.ask(BIG, WAIT), 1, null)).getFirst();
-        TaskId first = shift.run(WAIT);
-        TaskId second = shift.run(WAIT);
-        shift.worker(1);
-        assertThat(shift.place()).containsExactly(first);
-        shift.worker(4);
-        assertThat(shift.place()).containsExactly(big);
-        shift.worker(1);
-        assertThat(shift.place()).containsExactly(second);
+        TaskId big =
+                JobDriver.started(driver.run(driver.ask(BIG, WAIT), 1, null)).getFirst();
+        TaskId first = driver.run(WAIT);
+        TaskId second = driver.run(WAIT);
+        driver.worker(1);
+        assertThat(driver.place()).containsExactly(first);
+        driver.worker(4);
+        assertThat(driver.place()).containsExactly(big);
+        driver.worker(1);
+        assertThat(driver.place()).containsExactly(second);
     }
 
     @Test
     void whenTheTimeIsOverATaskStopsAndSaysWhyNothingFit() {
-        WorkerId worker = shift.worker(1);
-        TaskId task = Shift.started(shift.run(shift.ask(BIG, WAIT), 1, null)).getFirst();
-        shift.pass(Duration.ofSeconds(599));
-        assertThat(shift.waits(task)).isTrue();
-        shift.pass(Duration.ofSeconds(1));
-        Task shown = shift.shown(task);
+        WorkerId worker = driver.worker(1);
+        TaskId task =
+                JobDriver.started(driver.run(driver.ask(BIG, WAIT), 1, null)).getFirst();
+        driver.pass(Duration.ofSeconds(599));
+        assertThat(driver.waits(task)).isTrue();
+        driver.pass(Duration.ofSeconds(1));
+        Task shown = driver.shown(task);
         assertThat(shown.last()).isEqualTo(Status.STOPPED);
         assertThat(shown.stopCode()).isEqualTo("TaskFailedToStart");
         assertThat(shown.stoppedReason())
@@ -91,312 +93,315 @@ class JobTest {
                         + worker
                         + ") has insufficient memory available.");
         assertThat(pending()).isZero();
-        shift.worker(4);
-        assertThat(shift.place()).isEmpty();
-        shift.pass(Duration.ofHours(1));
-        assertThat(lab.state().described(task))
+        driver.worker(4);
+        assertThat(driver.place()).isEmpty();
+        driver.pass(Duration.ofHours(1));
+        assertThat(fixture.state().described(task))
                 .as("forgotten, as any stopped task")
                 .isNull();
     }
 
     @Test
     void aClusterWithoutMachinesIsTheReason() {
-        TaskId task = shift.run(WAIT);
-        shift.pass(Duration.ofMinutes(10));
-        assertThat(shift.shown(task).stoppedReason())
+        TaskId task = driver.run(WAIT);
+        driver.pass(Duration.ofMinutes(10));
+        assertThat(driver.shown(task).stoppedReason())
                 .endsWith("Reason: No Container Instances were found in your cluster.");
     }
 
     @Test
     void aUserMayStopATaskThatWaits() {
-        TaskId task = shift.run(WAIT, "gantry:retries=3");
-        shift.stop(task);
-        assertThat(shift.shown(task).stopCode()).isEqualTo("UserInitiated");
-        assertThat(shift.shown(task).stoppedReason()).isEqualTo("enough");
-        assertThat(shift.waiting()).isEmpty();
-        shift.worker(1);
-        assertThat(shift.place()).isEmpty();
+        TaskId task = driver.run(WAIT, "gantry:retries=3");
+        driver.stop(task);
+        assertThat(driver.shown(task).stopCode()).isEqualTo("UserInitiated");
+        assertThat(driver.shown(task).stoppedReason()).isEqualTo("enough");
+        assertThat(driver.waiting()).isEmpty();
+        driver.worker(1);
+        assertThat(driver.place()).isEmpty();
     }
 
     @Test
     void noMoreThan500TasksOfAClusterWait() {
         for (int i = 0; i < 50; i++) {
-            assertThat(Shift.started(shift.run(shift.ask(WAIT), 10, null))).hasSize(10);
+            assertThat(JobDriver.started(driver.run(driver.ask(WAIT), 10, null)))
+                    .hasSize(10);
         }
-        Reply full = shift.run(shift.ask(WAIT), 1, null);
+        Reply full = driver.run(driver.ask(WAIT), 1, null);
         assertThat(full).isInstanceOf(Reply.Refused.class);
         assertThat(((Reply.Refused) full).cause()).isEqualTo(Reply.Cause.PROVISIONING_LIMIT);
-        shift.stop(shift.waiting().getFirst().id());
-        Reply part = shift.run(shift.ask(WAIT), 3, null);
-        assertThat(Shift.started(part)).hasSize(1);
+        driver.stop(driver.waiting().getFirst().id());
+        Reply part = driver.run(driver.ask(WAIT), 3, null);
+        assertThat(JobDriver.started(part)).hasSize(1);
         assertThat(((EcsReply.Started) part).refused()).hasSize(2);
     }
 
     @Test
     void aRequestThatIsRepeatedStartsNothingMore() {
-        Reply first = shift.run(shift.ask(WAIT), 2, "token");
-        assertThat(Shift.started(shift.run(shift.ask(WAIT), 2, "token"))).isEqualTo(Shift.started(first));
-        assertThat(shift.waiting()).hasSize(2);
+        Reply first = driver.run(driver.ask(WAIT), 2, "token");
+        assertThat(JobDriver.started(driver.run(driver.ask(WAIT), 2, "token"))).isEqualTo(JobDriver.started(first));
+        assertThat(driver.waiting()).hasSize(2);
     }
 
     @Test
     void aClusterWithTasksThatWaitIsNotDeleted() {
-        TaskId task = shift.run(WAIT);
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Refused.class);
-        shift.stop(task);
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Done.class);
+        TaskId task = driver.run(WAIT);
+        assertThat(fixture.apply(new ClusterCommand.DeleteCluster(CoreFixture.CLUSTER)))
+                .isInstanceOf(Reply.Refused.class);
+        driver.stop(task);
+        assertThat(fixture.apply(new ClusterCommand.DeleteCluster(CoreFixture.CLUSTER)))
+                .isInstanceOf(Reply.Done.class);
     }
 
     @Test
     void theTimeThatATaskMayRunBeginsWhenItRuns() {
-        shift.worker(1);
-        TaskId task = shift.run("gantry:wait-for-capacity=1m", "gantry:timeout=1h", "gantry:retries=3");
-        shift.place();
-        shift.pass(Duration.ofMinutes(30));
-        shift.runs(task);
-        shift.pass(Duration.ofMinutes(59));
-        assertThat(lab.task(task).wanted()).isTrue();
-        shift.pass(Duration.ofMinutes(1));
-        assertThat(lab.task(task).wanted()).isFalse();
-        assertThat(lab.task(task).stopCode()).isEqualTo("UserInitiated");
-        assertThat(lab.task(task).stoppedReason()).isEqualTo("Task timed out: it has run for 1h (gantry:timeout).");
-        shift.ends(task, 143);
-        assertThat(shift.waiting()).as("as with AWS Batch it is not run again").isEmpty();
+        driver.worker(1);
+        TaskId task = driver.run("gantry:wait-for-capacity=1m", "gantry:timeout=1h", "gantry:retries=3");
+        driver.place();
+        driver.pass(Duration.ofMinutes(30));
+        driver.reportRunning(task);
+        driver.pass(Duration.ofMinutes(59));
+        assertThat(fixture.task(task).wanted()).isTrue();
+        driver.pass(Duration.ofMinutes(1));
+        assertThat(fixture.task(task).wanted()).isFalse();
+        assertThat(fixture.task(task).stopCode()).isEqualTo("UserInitiated");
+        assertThat(fixture.task(task).stoppedReason()).isEqualTo("Task timed out: it has run for 1h (gantry:timeout).");
+        driver.reportExit(task, 143);
+        assertThat(driver.waiting()).as("as with AWS Batch it is not run again").isEmpty();
     }
 
     @Test
     void aTaskThatFailsIsRunAgainAsAnotherTaskWithTheSameOfEverything() {
-        shift.worker(1);
-        TaskId first = shift.run(WAIT, "gantry:retries=2", "team=blue");
-        shift.place();
-        shift.runs(first);
-        shift.ends(first, 1);
+        driver.worker(1);
+        TaskId first = driver.run(WAIT, "gantry:retries=2", "team=blue");
+        driver.place();
+        driver.reportRunning(first);
+        driver.reportExit(first, 1);
         TaskId second = retryOf(first);
-        Task shown = shift.shown(second);
+        Task shown = driver.shown(second);
         assertThat(shown.startedBy()).isEqualTo("me");
         assertThat(shown.group()).isEqualTo("family:etl");
-        assertThat(Shift.tag(shown, "team")).isEqualTo("blue");
-        assertThat(Shift.tag(shown, "gantry:attempt")).isEqualTo("2");
-        assertThat(shown.containers()).hasSameSizeAs(lab.task(first).containers());
-        assertThat(shift.place()).as("held back").isEmpty();
-        shift.pass(Duration.ofSeconds(10));
-        assertThat(shift.place()).containsExactly(second);
-        shift.runs(second);
-        shift.ends(second, 1);
+        assertThat(JobDriver.tag(shown, "team")).isEqualTo("blue");
+        assertThat(JobDriver.tag(shown, "gantry:attempt")).isEqualTo("2");
+        assertThat(shown.containers()).hasSameSizeAs(fixture.task(first).containers());
+        assertThat(driver.place()).as("held back").isEmpty();
+        driver.pass(Duration.ofSeconds(10));
+        assertThat(driver.place()).containsExactly(second);
+        driver.reportRunning(second);
+        driver.reportExit(second, 1);
         TaskId third = retryOf(second);
-        shift.pass(Duration.ofSeconds(19));
-        assertThat(shift.place()).isEmpty();
-        shift.pass(Duration.ofSeconds(1));
-        assertThat(shift.place()).containsExactly(third);
-        assertThat(Shift.tag(shift.shown(third), "gantry:attempt")).isEqualTo("3");
-        shift.ends(third, 1);
-        assertThat(shift.waiting()).as("two retries, no more").isEmpty();
+        driver.pass(Duration.ofSeconds(19));
+        assertThat(driver.place()).isEmpty();
+        driver.pass(Duration.ofSeconds(1));
+        assertThat(driver.place()).containsExactly(third);
+        assertThat(JobDriver.tag(driver.shown(third), "gantry:attempt")).isEqualTo("3");
+        driver.reportExit(third, 1);
+        assertThat(driver.waiting()).as("two retries, no more").isEmpty();
     }
 
     @Test
     void aTaskThatSucceedsIsNotRunAgain() {
-        shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        shift.runs(task);
-        shift.ends(task, 0);
-        assertThat(shift.waiting()).isEmpty();
-        assertThat(lab.state().jobs().rows().size()).isZero();
+        driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        driver.reportRunning(task);
+        driver.reportExit(task, 0);
+        assertThat(driver.waiting()).isEmpty();
+        assertThat(fixture.state().jobs().rows().size()).isZero();
     }
 
     @Test
     void theContainerThatEndedTheTaskDecidesAndNotThoseThatAreKilledAfterIt() {
-        shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        shift.runs(task);
+        driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        driver.reportRunning(task);
         var done = new ContainerSeen("main", Status.STOPPED, 0, null, null, null, null, null);
-        lab.report(task, Status.RUNNING, null, done);
-        lab.observe(task, Status.STOPPED, 143);
-        assertThat(shift.waiting()).isEmpty();
+        fixture.report(task, Status.RUNNING, null, done);
+        fixture.observe(task, Status.STOPPED, 143);
+        assertThat(driver.waiting()).isEmpty();
     }
 
     @Test
     void whatCouldNotStartIsRunAgain() {
-        shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=1");
-        shift.place();
+        driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=1");
+        driver.place();
         var broken =
                 new ContainerSeen("main", Status.STOPPED, null, "CannotPullContainerError: no", null, null, null, null);
-        lab.report(task, Status.STOPPED, null, broken);
-        assertThat(lab.task(task).stopCode()).isEqualTo("TaskFailedToStart");
+        fixture.report(task, Status.STOPPED, null, broken);
+        assertThat(fixture.task(task).stopCode()).isEqualTo("TaskFailedToStart");
         assertThat(retryOf(task)).isNotNull();
     }
 
     @Test
     void aTaskThatItsUserStopsIsNotRunAgainHoweverItEnds() {
-        shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        shift.runs(task);
-        shift.stop(task);
-        shift.ends(task, 1);
-        assertThat(shift.waiting()).isEmpty();
+        driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        driver.reportRunning(task);
+        driver.stop(task);
+        driver.reportExit(task, 1);
+        assertThat(driver.waiting()).isEmpty();
     }
 
     @Test
     void aTaskWhoseCapacityIsTakenBackIsRunAgain() {
-        WorkerId worker = shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        shift.runs(task);
-        lab.apply(new InstanceCommand.InterruptWorker(worker, 120_000));
-        shift.pass(Duration.ofMinutes(2));
-        shift.ends(task, 143);
-        assertThat(lab.task(task).stopCode()).isEqualTo("SpotInterruption");
+        WorkerId worker = driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        driver.reportRunning(task);
+        fixture.apply(new InstanceCommand.InterruptWorker(worker, 120_000));
+        driver.pass(Duration.ofMinutes(2));
+        driver.reportExit(task, 143);
+        assertThat(fixture.task(task).stopCode()).isEqualTo("SpotInterruption");
         assertThat(retryOf(task)).isNotNull();
     }
 
     @Test
     void aTaskThatIsLostWithItsWorkerIsRunAgainElsewhere() {
-        WorkerId worker = lab.worker(256, 128, Map.of("gantry.capability.lease", ""));
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        shift.runs(task);
-        long session = lab.machine(worker).session();
-        lab.apply(new InstanceCommand.DisconnectWorker(worker, session, 60_000));
-        lab.apply(new InstanceCommand.LoseWorker(worker, session, 60_000));
-        assertThat(lab.task(task).last()).isEqualTo(Status.STOPPED);
+        WorkerId worker = fixture.worker(256, 128, Map.of("gantry.capability.lease", ""));
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        driver.reportRunning(task);
+        long session = fixture.machine(worker).session();
+        fixture.apply(new InstanceCommand.DisconnectWorker(worker, session, 60_000));
+        fixture.apply(new InstanceCommand.LoseWorker(worker, session, 60_000));
+        assertThat(fixture.task(task).last()).isEqualTo(Status.STOPPED);
         TaskId next = retryOf(task);
-        shift.worker(1);
-        shift.pass(Duration.ofSeconds(10));
-        assertThat(shift.place()).containsExactly(next);
+        driver.worker(1);
+        driver.pass(Duration.ofSeconds(10));
+        assertThat(driver.place()).containsExactly(next);
     }
 
     @Test
     void aTaskOfAMachineThatIsDeregisteredByForceIsRunAgain() {
-        WorkerId worker = shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=2");
-        shift.place();
-        lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
+        WorkerId worker = driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=2");
+        driver.place();
+        fixture.apply(new InstanceCommand.DeregisterWorker(worker, true));
         assertThat(retryOf(task)).isNotNull();
     }
 
     @Test
     void theTimeThatARetryWaitsCountsFromTheEndOfItsPause() {
-        WorkerId worker = shift.worker(1);
-        TaskId task = shift.run(WAIT, "gantry:retries=1");
-        shift.place();
-        lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
+        WorkerId worker = driver.worker(1);
+        TaskId task = driver.run(WAIT, "gantry:retries=1");
+        driver.place();
+        fixture.apply(new InstanceCommand.DeregisterWorker(worker, true));
         TaskId next = retryOf(task);
-        shift.pass(Duration.ofMinutes(10));
-        assertThat(shift.waits(next)).isTrue();
-        shift.pass(Duration.ofSeconds(10));
-        assertThat(shift.shown(next).stopCode()).isEqualTo("TaskFailedToStart");
-        assertThat(shift.waiting()).as("what found no place is not run again").isEmpty();
+        driver.pass(Duration.ofMinutes(10));
+        assertThat(driver.waits(next)).isTrue();
+        driver.pass(Duration.ofSeconds(10));
+        assertThat(driver.shown(next).stopCode()).isEqualTo("TaskFailedToStart");
+        assertThat(driver.waiting()).as("what found no place is not run again").isEmpty();
     }
 
     @Test
     void aRetryWaitsForHalfAnHourIfTheUserHasNotSaidHowLong() {
-        WorkerId worker = shift.worker(1);
-        TaskId task = Shift.started(shift.runAt(shift.ask("gantry:retries=1"), worker))
+        WorkerId worker = driver.worker(1);
+        TaskId task = JobDriver.started(driver.runAt(driver.ask("gantry:retries=1"), worker))
                 .getFirst();
-        lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
+        fixture.apply(new InstanceCommand.DeregisterWorker(worker, true));
         TaskId next = retryOf(task);
-        shift.pass(Duration.ofMinutes(30));
-        assertThat(shift.waits(next)).isTrue();
-        shift.pass(Duration.ofSeconds(10));
-        assertThat(shift.shown(next).stoppedReason()).startsWith("Unable to place the task in time");
+        driver.pass(Duration.ofMinutes(30));
+        assertThat(driver.waits(next)).isTrue();
+        driver.pass(Duration.ofSeconds(10));
+        assertThat(driver.shown(next).stoppedReason()).startsWith("Unable to place the task in time");
     }
 
     @Test
     void aQueueRunsSoManyAtOnceInTheOrderOfArrival() {
-        shift.worker(10);
-        List<TaskId> all = Shift.started(shift.run(shift.ask("gantry:queue=etl:2"), 5, null));
-        assertThat(shift.place()).isEqualTo(all.subList(0, 2));
-        shift.runs(all.get(0));
-        shift.runs(all.get(1));
-        assertThat(shift.place()).isEmpty();
-        shift.stop(all.get(1));
-        assertThat(shift.place()).as("not before it has stopped").isEmpty();
-        shift.ends(all.get(1), 0);
-        assertThat(shift.place()).containsExactly(all.get(2));
-        shift.stop(all.get(3));
-        shift.ends(all.get(0), 0);
-        assertThat(shift.place()).containsExactly(all.get(4));
+        driver.worker(10);
+        List<TaskId> all = JobDriver.started(driver.run(driver.ask("gantry:queue=etl:2"), 5, null));
+        assertThat(driver.place()).isEqualTo(all.subList(0, 2));
+        driver.reportRunning(all.get(0));
+        driver.reportRunning(all.get(1));
+        assertThat(driver.place()).isEmpty();
+        driver.stop(all.get(1));
+        assertThat(driver.place()).as("not before it has stopped").isEmpty();
+        driver.reportExit(all.get(1), 0);
+        assertThat(driver.place()).containsExactly(all.get(2));
+        driver.stop(all.get(3));
+        driver.reportExit(all.get(0), 0);
+        assertThat(driver.place()).containsExactly(all.get(4));
     }
 
     @Test
     void queuesDoNotKnowOfEachOther() {
-        shift.worker(10);
-        TaskId one = shift.run("gantry:queue=one");
-        TaskId two = shift.run("gantry:queue=two");
-        TaskId behind = shift.run("gantry:queue=one");
-        assertThat(shift.place()).containsExactly(one, two);
-        assertThat(shift.waits(behind)).isTrue();
+        driver.worker(10);
+        TaskId one = driver.run("gantry:queue=one");
+        TaskId two = driver.run("gantry:queue=two");
+        TaskId behind = driver.run("gantry:queue=one");
+        assertThat(driver.place()).containsExactly(one, two);
+        assertThat(driver.waits(behind)).isTrue();
     }
 
     @Test
     void nobodyPassesTheFirstOfAQueueEvenIfItDoesNotFit() {
-        shift.worker(1);
-        TaskId big = Shift.started(shift.run(shift.ask(BIG, "gantry:queue=etl:5"), 1, null))
+        driver.worker(1);
+        TaskId big = JobDriver.started(driver.run(driver.ask(BIG, "gantry:queue=etl:5"), 1, null))
                 .getFirst();
-        TaskId small = shift.run("gantry:queue=etl:5");
-        assertThat(shift.place()).isEmpty();
-        assertThat(shift.waits(small)).isTrue();
-        shift.worker(4);
-        assertThat(shift.place()).containsExactly(big, small);
+        TaskId small = driver.run("gantry:queue=etl:5");
+        assertThat(driver.place()).isEmpty();
+        assertThat(driver.waits(small)).isTrue();
+        driver.worker(4);
+        assertThat(driver.place()).containsExactly(big, small);
     }
 
     @Test
     void aQueueKeepsATaskForAsLongAsItTakesUnlessItsTagSaysOtherwise() {
-        shift.worker(10);
-        TaskId first = shift.run("gantry:queue=etl");
-        TaskId unlimited = shift.run("gantry:queue=etl");
-        TaskId limited = shift.run("gantry:queue=etl", WAIT);
-        shift.place();
-        shift.pass(Duration.ofMinutes(10));
-        assertThat(shift.shown(limited).stoppedReason())
+        driver.worker(10);
+        TaskId first = driver.run("gantry:queue=etl");
+        TaskId unlimited = driver.run("gantry:queue=etl");
+        TaskId limited = driver.run("gantry:queue=etl", WAIT);
+        driver.place();
+        driver.pass(Duration.ofMinutes(10));
+        assertThat(driver.shown(limited).stoppedReason())
                 .isEqualTo("Unable to place the task within 10m (gantry:wait-for-capacity) because its"
                         + " turn in the queue etl did not come.");
-        shift.pass(Duration.ofDays(30));
-        assertThat(shift.waits(unlimited)).isTrue();
-        shift.ends(first, 0);
-        assertThat(shift.place()).containsExactly(unlimited);
+        driver.pass(Duration.ofDays(30));
+        assertThat(driver.waits(unlimited)).isTrue();
+        driver.reportExit(first, 0);
+        assertThat(driver.place()).containsExactly(unlimited);
     }
 
     @Test
     void aTaskOfAQueueThatTimesOutOrFailsMakesRoomAndARetryGoesToTheEnd() {
-        shift.worker(10);
-        TaskId slow = shift.run("gantry:queue=etl", "gantry:timeout=1m", "gantry:retries=1");
-        TaskId failing = shift.run("gantry:queue=etl", "gantry:retries=1");
-        TaskId last = shift.run("gantry:queue=etl");
-        assertThat(shift.place()).containsExactly(slow);
-        shift.runs(slow);
-        shift.pass(Duration.ofMinutes(1));
-        shift.ends(slow, 143);
-        assertThat(shift.place()).containsExactly(failing);
-        shift.runs(failing);
-        shift.ends(failing, 1);
+        driver.worker(10);
+        TaskId slow = driver.run("gantry:queue=etl", "gantry:timeout=1m", "gantry:retries=1");
+        TaskId failing = driver.run("gantry:queue=etl", "gantry:retries=1");
+        TaskId last = driver.run("gantry:queue=etl");
+        assertThat(driver.place()).containsExactly(slow);
+        driver.reportRunning(slow);
+        driver.pass(Duration.ofMinutes(1));
+        driver.reportExit(slow, 143);
+        assertThat(driver.place()).containsExactly(failing);
+        driver.reportRunning(failing);
+        driver.reportExit(failing, 1);
         TaskId again = retryOf(failing);
-        shift.pass(Duration.ofMinutes(1));
-        assertThat(shift.place()).containsExactly(last);
-        shift.runs(last);
-        shift.ends(last, 0);
-        assertThat(shift.place()).containsExactly(again);
+        driver.pass(Duration.ofMinutes(1));
+        assertThat(driver.place()).containsExactly(last);
+        driver.reportRunning(last);
+        driver.reportExit(last, 0);
+        assertThat(driver.place()).containsExactly(again);
     }
 
     @Test
     void aRetryThatIsHeldBackHoldsUpNobody() {
-        shift.worker(10);
-        TaskId failing = shift.run("gantry:queue=etl", "gantry:retries=1");
-        shift.place();
-        shift.runs(failing);
-        shift.ends(failing, 1);
-        TaskId later = shift.run("gantry:queue=etl");
-        assertThat(shift.place()).containsExactly(later);
-        assertThat(shift.waits(retryOf(failing))).isTrue();
+        driver.worker(10);
+        TaskId failing = driver.run("gantry:queue=etl", "gantry:retries=1");
+        driver.place();
+        driver.reportRunning(failing);
+        driver.reportExit(failing, 1);
+        TaskId later = driver.run("gantry:queue=etl");
+        assertThat(driver.place()).containsExactly(later);
+        assertThat(driver.waits(retryOf(failing))).isTrue();
     }
 
     @Test
     void aTaskWithoutLeaveToWaitIsRefusedWhereThereIsNoRoom() {
-        Reply reply = shift.run(shift.ask("gantry:timeout=1h"), 1, null);
+        Reply reply = driver.run(driver.ask("gantry:timeout=1h"), 1, null);
         assertThat(((EcsReply.Started) reply).refused()).hasSize(1);
-        assertThat(shift.waiting()).isEmpty();
+        assertThat(driver.waiting()).isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -32,8 +32,8 @@ class QueryFuzzTest {
 
     @Test
     void anyTextIsRejectedWithAPositionOrMeansTheSameWhenPrinted() {
-        var lab = new Lab(1);
-        Worker worker = lab.machine(lab.worker(1024, 1024, Map.of("a", "t2.x", "b", "7")));
+        var fixture = new CoreFixture(1);
+        Worker worker = fixture.machine(fixture.worker(1024, 1024, Map.of("a", "t2.x", "b", "7")));
         fuzzer.run(_ -> fuzzer.mutate(fuzzer.pick(QUERIES).getBytes(StandardCharsets.UTF_8)), input -> {
             String text = new String(input, StandardCharsets.UTF_8);
             Query query;

@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +84,9 @@ class QueryPropertyTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void whatIsWrittenOutMeansTheSame(long seed) {
-        var lab = new Lab(seed);
-        var random = lab.random;
-        Worker worker = lab.machine(lab.worker(1024, 1024, Map.of("a", "t2.x", "b", "7")));
+        var fixture = new CoreFixture(seed);
+        var random = fixture.random;
+        Worker worker = fixture.machine(fixture.worker(1024, 1024, Map.of("a", "t2.x", "b", "7")));
         for (int i = 0; i < 3_000; i++) {
             Query query = Query.parse(random(random, 4));
             Query again = Query.parse(query.toString());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryTest {
-    private final Lab lab = new Lab(1);
-    private final WorkerId worker = lab.worker(
+    private final CoreFixture fixture = new CoreFixture(1);
+    private final WorkerId worker = fixture.worker(
             4096,
             4096,
             Map.of(
@@ -25,7 +25,7 @@ class QueryTest {
                     "team", "a b"));
 
     private boolean holds(String query) {
-        return Query.parse(query).matches(lab.machine(worker));
+        return Query.parse(query).matches(fixture.machine(worker));
     }
 
     @ParameterizedTest
@@ -104,16 +104,16 @@ class QueryTest {
 
     @Test
     void groupsAndCountsAreThoseOfTasksThatShouldRun() {
-        var definition = lab.definition("app", Lab.SMALL);
-        var task = lab.started(lab.apply(lab.run(definition, worker, null)));
+        var definition = fixture.definition("app", CoreFixture.SMALL);
+        var task = fixture.started(fixture.apply(fixture.run(definition, worker, null)));
         assertThat(holds("task:group == family:app")).isTrue();
         assertThat(holds("task:group in [x, family:app]")).isTrue();
         assertThat(holds("task:group =~ family:.*")).isTrue();
         assertThat(holds("not(task:group == family:app)")).isFalse();
         assertThat(holds("runningTasksCount == 0")).isTrue();
-        lab.observe(task, Status.RUNNING, null);
+        fixture.observe(task, Status.RUNNING, null);
         assertThat(holds("runningTasksCount == 1")).isTrue();
-        lab.observe(task, Status.STOPPED, 0);
+        fixture.observe(task, Status.STOPPED, 0);
         assertThat(holds("task:group == family:app")).isFalse();
         assertThat(holds("runningTasksCount == 0")).isTrue();
     }

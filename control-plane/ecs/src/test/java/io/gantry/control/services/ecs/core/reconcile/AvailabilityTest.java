@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -40,8 +40,8 @@ class AvailabilityTest {
         UNCHECKED
     }
 
-    private final Lab lab = new Lab(31);
-    private final Crew crew = new Crew(lab);
+    private final CoreFixture fixture = new CoreFixture(31);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
     private final Map<TaskDefinitionKey, Program> programs = new HashMap<>();
     private final TaskDefinitionKey good = revision(Program.HEALTHY);
     private long fewestHealthy = Long.MAX_VALUE;
@@ -49,7 +49,7 @@ class AvailabilityTest {
     @BeforeEach
     void instances() {
         for (int i = 0; i < 4; i++) {
-            lab.worker(8_192, 8_192, Map.of());
+            fixture.worker(8_192, 8_192, Map.of());
         }
     }
 
@@ -59,7 +59,7 @@ class AvailabilityTest {
             container.healthCheck(check -> check.command("CMD", "true"));
         }
         var definition = TaskDefinition.builder().family("web").containerDefinitions(container.build());
-        TaskDefinitionKey key = lab.definition(definition.build(), Lab.SMALL);
+        TaskDefinitionKey key = fixture.definition(definition.build(), CoreFixture.SMALL);
         programs.put(key, program);
         return key;
     }
@@ -70,19 +70,19 @@ class AvailabilityTest {
             configuration.strategy(kind);
         }
         more.accept(configuration);
-        lab.createService(
+        fixture.createService(
                 good,
                 desired,
                 spec -> spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
                         .deploymentConfiguration(configuration.build()),
-                Lab.WEB);
+                CoreFixture.WEB);
         run(20);
-        lab.pass(Duration.ofHours(1));
+        fixture.pass(Duration.ofHours(1));
         for (int i = 0; i < 12; i++) {
-            lab.pass(Duration.ofHours(1));
+            fixture.pass(Duration.ofHours(1));
             run(2);
         }
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
         fewestHealthy = Long.MAX_VALUE;
     }
 
@@ -92,22 +92,22 @@ class AvailabilityTest {
 
     private TaskDefinitionKey deploy(Program program) {
         TaskDefinitionKey key = revision(program);
-        lab.updateService(key, lab.service().desiredCount(), true);
+        fixture.updateService(key, fixture.service().desiredCount(), true);
         return key;
     }
 
     private void run(int seconds) {
         for (int i = 0; i < seconds; i += 2) {
-            crew.reconcile();
-            crew.reconcile();
+            driver.reconcile();
+            driver.reconcile();
             fewestHealthy = Math.min(
                     fewestHealthy,
                     alive().stream()
                             .filter(task -> task.wanted() && task.health() == Health.HEALTHY)
                             .count());
             alive().forEach(this::report);
-            lab.pass(Duration.ofSeconds(2));
-            Audit.check(lab.state());
+            fixture.pass(Duration.ofSeconds(2));
+            StateInvariants.check(fixture.state());
         }
     }
 
@@ -115,16 +115,16 @@ class AvailabilityTest {
         Program program = programs.get(task.taskDefinition());
         if (!task.wanted()) {
             if (program != Program.NEVER_STOPS) {
-                lab.observe(task.id(), Status.STOPPED, 143);
+                fixture.observe(task.id(), Status.STOPPED, 143);
             }
         } else if (task.last() == Status.PENDING) {
             if (program != Program.NEVER_STARTS) {
-                lab.observe(task.id(), Status.RUNNING, null);
+                fixture.observe(task.id(), Status.RUNNING, null);
             }
         } else if (program == Program.CRASHES) {
-            lab.observe(task.id(), Status.STOPPED, 1);
+            fixture.observe(task.id(), Status.STOPPED, 1);
         } else if (program == Program.HEALTHY || program == Program.NEVER_STOPS) {
-            lab.report(
+            fixture.report(
                     task.id(),
                     Status.RUNNING,
                     null,
@@ -133,7 +133,7 @@ class AvailabilityTest {
     }
 
     private List<Task> alive() {
-        return lab.state().aliveOf(Lab.WEB).toList();
+        return fixture.state().aliveOf(CoreFixture.WEB).toList();
     }
 
     private List<Task> running(TaskDefinitionKey revision) {
@@ -143,14 +143,16 @@ class AvailabilityTest {
     }
 
     private void assertEvent(String part) {
-        assertThat(lab.service().events()).extracting(Service.Event::message).anyMatch(each -> each.contains(part));
+        assertThat(fixture.service().events())
+                .extracting(Service.Event::message)
+                .anyMatch(each -> each.contains(part));
     }
 
     private void assertFixRollsOut() {
         TaskDefinitionKey fixed = deploy(Program.HEALTHY);
         run(60);
-        assertThat(running(fixed)).hasSize(lab.service().desiredCount()).isEqualTo(alive());
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(running(fixed)).hasSize(fixture.service().desiredCount()).isEqualTo(alive());
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
     }
 
     @ParameterizedTest
@@ -172,7 +174,7 @@ class AvailabilityTest {
         create("ROLLING", 4, 100, 200);
         deploy(Program.NEVER_HEALTHY);
         run(10);
-        lab.updateService(revision(Program.NEVER_HEALTHY), 2, true);
+        fixture.updateService(revision(Program.NEVER_HEALTHY), 2, true);
         run(60);
         assertThat(running(good)).hasSize(2);
     }
@@ -182,8 +184,8 @@ class AvailabilityTest {
         create("ROLLING", 2, 100, 200);
         deploy(Program.NEVER_HEALTHY);
         run(10);
-        lab.apply(
-                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
+        fixture.apply(new ServiceCommand.StopServiceDeployment(
+                fixture.latestDeployment().key(), true));
         run(20);
         assertThat(fewestHealthy).isEqualTo(2);
         assertThat(running(good)).hasSize(2).isEqualTo(alive());
@@ -192,7 +194,7 @@ class AvailabilityTest {
     @Test
     void youngTasksWithoutChecksAreNotTradedForTasksThatCrash() {
         TaskDefinitionKey first = revision(Program.UNCHECKED);
-        lab.createService(first, 2, 100, 200);
+        fixture.createService(first, 2, 100, 200);
         run(4);
         List<Task> before = running(first);
         deploy(Program.CRASHES);
@@ -210,7 +212,7 @@ class AvailabilityTest {
         create(kind, desired, minimum, maximum);
         deploy(broken);
         run(10);
-        running(good).forEach(task -> lab.observe(task.id(), Status.STOPPED, 1));
+        running(good).forEach(task -> fixture.observe(task.id(), Status.STOPPED, 1));
         run(10);
         List<Task> replacements = running(good);
         run(60);
@@ -223,15 +225,15 @@ class AvailabilityTest {
         create("ROLLING", 2, d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(false)));
         deploy(Program.NEVER_HEALTHY);
         run(10);
-        lab.apply(
-                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), false));
+        fixture.apply(new ServiceCommand.StopServiceDeployment(
+                fixture.latestDeployment().key(), false));
         run(10);
-        lab.observe(running(good).getFirst().id(), Status.STOPPED, 1);
+        fixture.observe(running(good).getFirst().id(), Status.STOPPED, 1);
         run(10);
         assertThat(running(good)).hasSize(2);
 
         WorkerId drained = running(good).getFirst().worker();
-        new DaemonCrew(lab).set(drained, Worker.Status.DRAINING);
+        new DaemonDriver(fixture).set(drained, Worker.Status.DRAINING);
         fewestHealthy = Long.MAX_VALUE;
         run(30);
         assertThat(running(good)).hasSize(2).noneMatch(task -> task.worker().equals(drained));
@@ -257,7 +259,7 @@ class AvailabilityTest {
                         .deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
         deploy(Program.CRASHES);
         run(60);
-        ServiceDeployment deployment = lab.latestDeployment();
+        ServiceDeployment deployment = fixture.latestDeployment();
         assertThat(deployment.status()).isEqualTo(ServiceDeployment.Status.ROLLBACK_SUCCESSFUL);
         assertThat(deployment.trial()).isEqualTo(new ServiceDeployment.Trial(3, 3, true));
         assertThat(running(good)).hasSize(4).isEqualTo(alive());
@@ -271,8 +273,8 @@ class AvailabilityTest {
         create(kind, 1, d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(false)));
         deploy(Program.CRASHES);
         run(60);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(lab.service().primary().failed()).isEqualTo(3);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(fixture.service().primary().failed()).isEqualTo(3);
         assertThat(running(good)).hasSize(1).isEqualTo(alive());
         assertFixRollsOut();
     }
@@ -284,14 +286,14 @@ class AvailabilityTest {
         run(8);
         programs.put(flaky, Program.UNCHECKED);
         run(30);
-        assertThat(lab.service().primary().failed()).isEqualTo(2);
+        assertThat(fixture.service().primary().failed()).isEqualTo(2);
         run(20);
-        assertThat(lab.service().primary().failed()).isZero();
+        assertThat(fixture.service().primary().failed()).isZero();
     }
 
     @Test
     void aBlueGreenDeploymentKeepsTheRevisionThatIsHealthy() {
-        lab.createService(good, 2, d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(60));
+        fixture.createService(good, 2, d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(60));
         run(10);
         fewestHealthy = Long.MAX_VALUE;
         for (int i = 0; i < 2; i++) {
@@ -307,7 +309,7 @@ class AvailabilityTest {
         TaskDefinitionKey green = deploy(Program.HEALTHY);
         run(20);
         programs.put(green, Program.NEVER_HEALTHY);
-        running(green).forEach(task -> lab.observe(task.id(), Status.STOPPED, 1));
+        running(green).forEach(task -> fixture.observe(task.id(), Status.STOPPED, 1));
         run(120);
         assertThat(running(good)).hasSize(2);
         programs.put(green, Program.HEALTHY);
@@ -324,11 +326,11 @@ class AvailabilityTest {
         if (deploys) {
             deploy(Program.HEALTHY);
         } else {
-            lab.apply(new TaskCommand.StopTask(old.id(), "UserInitiated", "test"));
+            fixture.apply(new TaskCommand.StopTask(old.id(), "UserInitiated", "test"));
         }
         run(60);
         assertThat(alive()).extracting(Task::id).containsExactly(old.id());
-        lab.observe(old.id(), Status.STOPPED, 0);
+        fixture.observe(old.id(), Status.STOPPED, 0);
         run(4);
         assertThat(alive()).singleElement().matches(task -> task.last() == Status.RUNNING);
     }
@@ -352,14 +354,14 @@ class AvailabilityTest {
     })
     void aRolloutThatCannotMoveSaysWhy(String kind, int minimum, int maximum, Program old, Program next, String why) {
         programs.put(good, old);
-        lab.createService(
+        fixture.createService(
                 good,
                 4,
                 spec -> spec.schedulingStrategy(kind.equals("DAEMON") ? kind : "REPLICA")
                         .deploymentConfiguration(d -> d.strategy(kind.equals("DAEMON") ? "ROLLING" : kind)
                                 .minimumHealthyPercent(minimum)
                                 .maximumPercent(maximum)),
-                Lab.WEB);
+                CoreFixture.WEB);
         run(10);
         deploy(next);
         run(130);
@@ -371,7 +373,7 @@ class AvailabilityTest {
         var hook = software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook.builder()
                 .targetType("PAUSE")
                 .lifecycleStagesWithStrings("POST_SCALE_UP");
-        lab.createService(good, 1, d -> d.strategy("BLUE_GREEN").lifecycleHooks(hook.build()));
+        fixture.createService(good, 1, d -> d.strategy("BLUE_GREEN").lifecycleHooks(hook.build()));
         run(10);
         assertEvent("ContinueServiceDeployment");
     }

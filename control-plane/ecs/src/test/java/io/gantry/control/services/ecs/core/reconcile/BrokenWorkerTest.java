@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.SetImpairment;
 import io.gantry.control.services.ecs.core.schedule.Demand;
@@ -37,9 +37,9 @@ class BrokenWorkerTest {
     private static final String ERROR = "CannotStartContainerError: runc is missing";
     private static final String ZONE = "ecs.availability-zone";
 
-    private final Lab lab = new Lab(5);
-    private final TaskDefinitionKey good = lab.definition("web", Lab.SMALL);
-    private final TaskDefinitionKey bad = lab.definition("web", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final TaskDefinitionKey good = fixture.definition("web", CoreFixture.SMALL);
+    private final TaskDefinitionKey bad = fixture.definition("web", CoreFixture.SMALL);
 
     /** Tasks fail to start on these. */
     private final Set<WorkerId> failing = new HashSet<>();
@@ -49,11 +49,11 @@ class BrokenWorkerTest {
 
     @BeforeEach
     void level() {
-        lab.apply(new Command.RaiseLevel(3));
+        fixture.apply(new Command.RaiseLevel(3));
     }
 
     private WorkerId worker(int tasks) {
-        return lab.worker(tasks * 256, tasks * 128, Map.of());
+        return fixture.worker(tasks * 256, tasks * 128, Map.of());
     }
 
     private WorkerId failingWorker(int tasks) {
@@ -63,7 +63,7 @@ class BrokenWorkerTest {
     }
 
     private void service(TaskDefinitionKey definition, int desired, Consumer<Service.Builder> more) {
-        lab.createService(
+        fixture.createService(
                 definition,
                 desired,
                 spec -> {
@@ -71,7 +71,7 @@ class BrokenWorkerTest {
                             b -> b.enable(true).rollback(false).resetOnHealthyTask(false)));
                     more.accept(spec);
                 },
-                Lab.WEB);
+                CoreFixture.WEB);
     }
 
     /** Prefers the smallest worker. */
@@ -83,29 +83,29 @@ class BrokenWorkerTest {
     /** Failures are reported before starts, as they are faster. */
     private void seconds(int count) {
         for (int i = 0; i < count; i++) {
-            var plan = lab.state().services().get(Lab.WEB) == null
+            var plan = fixture.state().services().get(CoreFixture.WEB) == null
                     ? null
-                    : Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+                    : Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
             if (plan != null) {
-                lab.apply(plan);
+                fixture.apply(plan);
             }
-            lab.pass(Duration.ofMillis(200));
-            List<Task> heard = lab.state()
-                    .aliveIn(Lab.CLUSTER)
+            fixture.pass(Duration.ofMillis(200));
+            List<Task> heard = fixture.state()
+                    .aliveIn(CoreFixture.CLUSTER)
                     .filter(t -> !hanging.contains(t.worker()))
                     .toList();
             for (Task task : heard) {
                 if (!task.wanted()) {
-                    lab.observe(task.id(), Status.STOPPED, 143);
+                    fixture.observe(task.id(), Status.STOPPED, 143);
                 } else if (task.last() == Status.PENDING && fails(task)) {
-                    lab.report(task.id(), Status.STOPPED, ERROR);
+                    fixture.report(task.id(), Status.STOPPED, ERROR);
                 }
             }
             heard.stream()
-                    .filter(task -> lab.task(task.id()).last() == Status.PENDING)
-                    .forEach(task -> lab.observe(task.id(), Status.RUNNING, null));
-            lab.pass(Duration.ofMillis(800));
-            Audit.check(lab.state());
+                    .filter(task -> fixture.task(task.id()).last() == Status.PENDING)
+                    .forEach(task -> fixture.observe(task.id(), Status.RUNNING, null));
+            fixture.pass(Duration.ofMillis(800));
+            StateInvariants.check(fixture.state());
         }
     }
 
@@ -114,22 +114,22 @@ class BrokenWorkerTest {
     }
 
     private static Demand demand(int count) {
-        return new Demand(Lab.CLUSTER, Lab.SMALL, count, "family:web", List.of(), List.of());
+        return new Demand(CoreFixture.CLUSTER, CoreFixture.SMALL, count, "family:web", List.of(), List.of());
     }
 
     private List<WorkerId> places(int count) {
-        return Planner.plan(lab.state(), demand(count), lab.random).places();
+        return Planner.plan(fixture.state(), demand(count), fixture.random).places();
     }
 
     private List<String> why(WorkerId worker) {
-        return Explanation.of(lab.state(), demand(1)).verdicts().stream()
+        return Explanation.of(fixture.state(), demand(1)).verdicts().stream()
                 .filter(each -> each.worker().id().equals(worker))
                 .flatMap(each -> each.against().stream())
                 .toList();
     }
 
     private void runOn(WorkerId worker, TaskDefinitionKey definition) {
-        lab.started(lab.apply(lab.run(definition, worker, null)));
+        fixture.started(fixture.apply(fixture.run(definition, worker, null)));
         seconds(1);
     }
 
@@ -143,48 +143,48 @@ class BrokenWorkerTest {
     @Test
     void anImpairedWorkerGetsNoTasksUntilItRecovers() {
         WorkerId worker = worker(4);
-        lab.apply(new SetImpairment(worker, FULL));
+        fixture.apply(new SetImpairment(worker, FULL));
         service(good, 2, _ -> {});
         seconds(2);
 
-        assertThat(lab.machine(worker).pending() + lab.machine(worker).running())
+        assertThat(fixture.machine(worker).pending() + fixture.machine(worker).running())
                 .isZero();
         assertThat(why(worker)).containsExactly("is impaired: " + FULL);
-        assertThat(lab.service().events().getFirst().message()).contains(worker + ") is impaired");
-        var stalePlan = (EcsReply.Started) lab.apply(lab.run(good, worker, null));
+        assertThat(fixture.service().events().getFirst().message()).contains(worker + ") is impaired");
+        var stalePlan = (EcsReply.Started) fixture.apply(fixture.run(good, worker, null));
         assertThat(stalePlan.started()).isEmpty();
 
-        lab.apply(new SetImpairment(worker, null));
+        fixture.apply(new SetImpairment(worker, null));
         seconds(2);
-        assertThat(lab.machine(worker).running()).isEqualTo(2);
+        assertThat(fixture.machine(worker).running()).isEqualTo(2);
     }
 
     @Test
     void anImpairedWorkerGetsNoDaemonTask() {
         WorkerId impaired = worker(4);
         WorkerId healthy = worker(4);
-        lab.apply(new SetImpairment(impaired, FULL));
+        fixture.apply(new SetImpairment(impaired, FULL));
         service(good, 0, spec -> spec.schedulingStrategy("DAEMON"));
         seconds(3);
 
-        assertThat(lab.state().tasks().values()).extracting(Task::worker).containsExactly(healthy);
+        assertThat(fixture.state().tasks().values()).extracting(Task::worker).containsExactly(healthy);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {100, 200})
     void pendingTasksOfAnImpairedWorkerAreReplacedAndRunningOnesStay(int maximumPercent) {
         WorkerId impaired = worker(4);
-        lab.createService(good, 1, 50, maximumPercent);
+        fixture.createService(good, 1, 50, maximumPercent);
         seconds(2);
         hanging.add(impaired);
-        lab.updateService(good, 3, false);
+        fixture.updateService(good, 3, false);
         seconds(2);
         WorkerId healthy = worker(4);
-        lab.apply(new SetImpairment(impaired, FULL));
+        fixture.apply(new SetImpairment(impaired, FULL));
         seconds(35);
 
-        assertThat(lab.machine(healthy).running()).isEqualTo(2);
-        assertThat(lab.state().aliveOn(impaired).filter(Task::wanted))
+        assertThat(fixture.machine(healthy).running()).isEqualTo(2);
+        assertThat(fixture.state().aliveOn(impaired).filter(Task::wanted))
                 .extracting(Task::last)
                 .containsExactly(Status.RUNNING);
     }
@@ -193,16 +193,16 @@ class BrokenWorkerTest {
     void aTaskThatMustNotOverlapItsReplacementIsWaitedFor() {
         WorkerId impaired = worker(4);
         hanging.add(impaired);
-        lab.createService(good, 1, 0, 100);
+        fixture.createService(good, 1, 0, 100);
         seconds(2);
         WorkerId healthy = worker(4);
-        lab.apply(new SetImpairment(impaired, FULL));
+        fixture.apply(new SetImpairment(impaired, FULL));
         seconds(35);
-        assertThat(lab.machine(healthy).running()).isZero();
+        assertThat(fixture.machine(healthy).running()).isZero();
 
         hanging.clear();
         seconds(3);
-        assertThat(lab.machine(healthy).running()).isEqualTo(1);
+        assertThat(fixture.machine(healthy).running()).isEqualTo(1);
     }
 
     @Test
@@ -211,12 +211,12 @@ class BrokenWorkerTest {
         hanging.add(worker);
         service(good, 2, _ -> {});
         seconds(1);
-        lab.apply(new SetImpairment(worker, FULL));
+        fixture.apply(new SetImpairment(worker, FULL));
         seconds(20);
-        lab.apply(new SetImpairment(worker, null));
+        fixture.apply(new SetImpairment(worker, null));
         seconds(20);
 
-        assertThat(lab.state().tasks().values()).hasSize(2).allMatch(Task::wanted);
+        assertThat(fixture.state().tasks().values()).hasSize(2).allMatch(Task::wanted);
     }
 
     @Test
@@ -225,12 +225,12 @@ class BrokenWorkerTest {
         hanging.add(worker);
         service(good, 2, _ -> {});
         seconds(1);
-        lab.apply(new SetImpairment(worker, FULL));
+        fixture.apply(new SetImpairment(worker, FULL));
         seconds(20);
-        lab.apply(new SetImpairment(worker, "its engine is gone"));
+        fixture.apply(new SetImpairment(worker, "its engine is gone"));
         seconds(15);
 
-        assertThat(lab.state().tasks().values()).hasSize(2).noneMatch(Task::wanted);
+        assertThat(fixture.state().tasks().values()).hasSize(2).noneMatch(Task::wanted);
         assertThat(why(worker)).containsExactly("is impaired: its engine is gone");
     }
 
@@ -243,9 +243,9 @@ class BrokenWorkerTest {
         worker(1);
         seconds(20);
 
-        assertThat(lab.service().primary().running()).isEqualTo(2);
-        assertThat(lab.machine(broken).failedStarts().count())
-                .isBetween(3, (int) lab.state().tasksOn(broken).count());
+        assertThat(fixture.service().primary().running()).isEqualTo(2);
+        assertThat(fixture.machine(broken).failedStarts().count())
+                .isBetween(3, (int) fixture.state().tasksOn(broken).count());
     }
 
     @Test
@@ -254,13 +254,13 @@ class BrokenWorkerTest {
         hanging.add(worker);
         service(good, 6, _ -> {});
         seconds(1);
-        lab.apply(new SetImpairment(worker, FULL));
+        fixture.apply(new SetImpairment(worker, FULL));
         hanging.clear();
         seconds(1);
 
-        assertThat(lab.state().tasks().values()).hasSize(6).noneMatch(Task::alive);
-        assertThat(lab.service().primary().failed()).isZero();
-        assertThat(lab.service().primary().failedToStart()).isZero();
+        assertThat(fixture.state().tasks().values()).hasSize(6).noneMatch(Task::alive);
+        assertThat(fixture.service().primary().failed()).isZero();
+        assertThat(fixture.service().primary().failedToStart()).isZero();
     }
 
     @ParameterizedTest
@@ -271,10 +271,10 @@ class BrokenWorkerTest {
         service(good, desired, binpack ? BrokenWorkerTest::binpack : _ -> {});
         seconds(8);
 
-        assertThat(lab.machine(healthy).running()).isEqualTo(desired);
-        assertThat(lab.service().primary().failed()).isZero();
+        assertThat(fixture.machine(healthy).running()).isEqualTo(desired);
+        assertThat(fixture.service().primary().failed()).isZero();
         seconds(45);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
     }
 
     @Test
@@ -285,7 +285,7 @@ class BrokenWorkerTest {
         service(good, 6, _ -> {});
         seconds(30);
 
-        assertThat(lab.service().primary().failed()).isZero();
+        assertThat(fixture.service().primary().failed()).isZero();
     }
 
     @Test
@@ -298,24 +298,24 @@ class BrokenWorkerTest {
         hanging.clear();
         seconds(200);
 
-        assertThat(lab.service().primary().failed()).isZero();
+        assertThat(fixture.service().primary().failed()).isZero();
         assertThat(why(broken)).anyMatch(text -> text.contains(ERROR));
     }
 
     @Test
     void aRunningTaskThatAnImpairedWorkerCannotStopIsReplacedOnceTheStopIsOverdue() {
         WorkerId impaired = worker(4);
-        lab.createService(good, 3, 50, 100);
+        fixture.createService(good, 3, 50, 100);
         seconds(45);
         WorkerId healthy = worker(4);
         hanging.add(impaired);
-        lab.apply(new SetImpairment(impaired, FULL));
-        lab.updateService(good, 3, true);
+        fixture.apply(new SetImpairment(impaired, FULL));
+        fixture.updateService(good, 3, true);
         seconds(120);
-        assertThat(lab.machine(healthy).running()).isZero();
+        assertThat(fixture.machine(healthy).running()).isZero();
         seconds(35);
 
-        assertThat(lab.machine(healthy).running()).isEqualTo(1);
+        assertThat(fixture.machine(healthy).running()).isEqualTo(1);
     }
 
     @Test
@@ -328,20 +328,20 @@ class BrokenWorkerTest {
                 spec -> spec.schedulingStrategy("DAEMON")
                         .deploymentConfiguration(d -> d.minimumHealthyPercent(0).maximumPercent(100)));
         seconds(45);
-        lab.apply(new SetImpairment(impaired, FULL));
-        TaskDefinitionKey next = lab.definition("web", Lab.SMALL);
-        lab.updateService(next, 2, true);
+        fixture.apply(new SetImpairment(impaired, FULL));
+        TaskDefinitionKey next = fixture.definition("web", CoreFixture.SMALL);
+        fixture.updateService(next, 2, true);
         seconds(100);
-        assertThat(lab.state().aliveOn(impaired))
+        assertThat(fixture.state().aliveOn(impaired))
                 .extracting(Task::taskDefinition)
                 .containsExactly(good);
-        assertThat(lab.state().aliveOn(healthy))
+        assertThat(fixture.state().aliveOn(healthy))
                 .extracting(Task::taskDefinition)
                 .containsExactly(next);
 
-        lab.apply(new SetImpairment(impaired, null));
+        fixture.apply(new SetImpairment(impaired, null));
         seconds(5);
-        assertThat(lab.state().aliveOn(impaired))
+        assertThat(fixture.state().aliveOn(impaired))
                 .extracting(Task::taskDefinition)
                 .containsExactly(next);
     }
@@ -351,14 +351,15 @@ class BrokenWorkerTest {
         WorkerId broken = failingWorker(10);
         exclude(broken, worker(3));
         var large = new Demand(
-                Lab.CLUSTER,
+                CoreFixture.CLUSTER,
                 new Footprint(new Resources(1_024, 512), List.of(), List.of()),
                 1,
                 "family:big",
                 List.of(),
                 List.of());
 
-        assertThat(Planner.plan(lab.state(), large, lab.random).places()).containsExactly(broken);
+        assertThat(Planner.plan(fixture.state(), large, fixture.random).places())
+                .containsExactly(broken);
     }
 
     @Test
@@ -393,14 +394,14 @@ class BrokenWorkerTest {
         service(bad, desired, BrokenWorkerTest::binpack);
         seconds(6);
 
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(lab.service().primary().failed())
-                .isEqualTo(lab.state().tasks().size());
-        lab.updateService(good, desired, true);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(fixture.service().primary().failed())
+                .isEqualTo(fixture.state().tasks().size());
+        fixture.updateService(good, desired, true);
         seconds(5);
-        assertThat(lab.state().workers().values()).allMatch(each -> each.failedStarts() == null);
+        assertThat(fixture.state().workers().values()).allMatch(each -> each.failedStarts() == null);
         seconds(600);
-        assertThat(lab.state().state().get(LaunchFailures.TABLE).size()).isZero();
+        assertThat(fixture.state().state().get(LaunchFailures.TABLE).size()).isZero();
     }
 
     @Test
@@ -410,21 +411,21 @@ class BrokenWorkerTest {
         service(bad, 1, _ -> {});
         seconds(6);
 
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
     }
 
     @Test
     void anImageThatIsRepairedLaterIsNoEvidenceAgainstWorkers() {
         failingWorker(10);
         failingWorker(10);
-        lab.createService(good, 8, 100, 200);
+        fixture.createService(good, 8, 100, 200);
         seconds(20);
         failing.clear();
         WorkerId fresh = worker(10);
         seconds(400);
 
-        assertThat(lab.machine(fresh).running()).isEqualTo(8);
-        assertThat(lab.state().workers().values()).allMatch(each -> each.failedStarts() == null);
+        assertThat(fixture.machine(fresh).running()).isEqualTo(8);
+        assertThat(fixture.state().workers().values()).allMatch(each -> each.failedStarts() == null);
     }
 
     @Test
@@ -432,12 +433,12 @@ class BrokenWorkerTest {
         WorkerId first = failingWorker(10);
         WorkerId second = worker(10);
         for (int i = 0; i < 3; i++) {
-            lab.started(lab.apply(lab.run(good, first, null)));
+            fixture.started(fixture.apply(fixture.run(good, first, null)));
         }
         seconds(30);
         runOn(second, good);
 
-        assertThat(lab.machine(first).failing()).isFalse();
+        assertThat(fixture.machine(first).failing()).isFalse();
     }
 
     @Test
@@ -447,41 +448,41 @@ class BrokenWorkerTest {
         exclude(broken, other);
         assertThat(places(2)).as("the other one is only full").isEmpty();
 
-        lab.apply(new SetImpairment(other, FULL));
+        fixture.apply(new SetImpairment(other, FULL));
         assertThat(places(2)).containsExactly(broken, broken);
         service(bad, 1, _ -> {});
         seconds(6);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void rebalancingDoesNotKeepMovingTasksToABrokenWorker(boolean impaired) {
-        lab.worker(2_560, 1_280, Map.of(ZONE, "us-east-1a"));
+        fixture.worker(2_560, 1_280, Map.of(ZONE, "us-east-1a"));
         service(good, 2, spec -> spec.availabilityZoneRebalancing("ENABLED"));
         seconds(45);
-        WorkerId broken = lab.worker(2_560, 1_280, Map.of(ZONE, "us-east-1b"));
+        WorkerId broken = fixture.worker(2_560, 1_280, Map.of(ZONE, "us-east-1b"));
         failing.add(broken);
         if (impaired) {
-            lab.apply(new SetImpairment(broken, FULL));
+            fixture.apply(new SetImpairment(broken, FULL));
         }
         seconds(120);
 
-        assertThat(lab.state().tasksOn(broken)).hasSize(impaired ? 0 : 1);
-        assertThat(lab.service().primary().failedToStart()).isZero();
+        assertThat(fixture.state().tasksOn(broken)).hasSize(impaired ? 0 : 1);
+        assertThat(fixture.service().primary().failedToStart()).isZero();
 
         failing.clear();
-        lab.apply(new SetImpairment(broken, null));
+        fixture.apply(new SetImpairment(broken, null));
         seconds(600);
-        assertThat(lab.machine(broken).running()).isEqualTo(1);
+        assertThat(fixture.machine(broken).running()).isEqualTo(1);
     }
 
     @Test
     void belowFeatureLevel3NothingIsRecorded() {
-        var old = new Lab(5);
+        var old = new CoreFixture(5);
         old.apply(new Command.RaiseLevel(2));
         WorkerId worker = old.worker(256, 128, Map.of());
-        var task = old.started(old.apply(old.run(old.definition("web", Lab.SMALL), worker, null)));
+        var task = old.started(old.apply(old.run(old.definition("web", CoreFixture.SMALL), worker, null)));
         old.report(task, Status.STOPPED, ERROR);
 
         assertThat(old.state().state().get(LaunchFailures.TABLE).size()).isZero();

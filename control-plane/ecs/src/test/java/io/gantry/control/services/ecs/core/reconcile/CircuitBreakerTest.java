@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -28,40 +28,40 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 class CircuitBreakerTest {
-    private final Lab lab = new Lab(11);
-    private final Crew crew = new Crew(lab);
-    private final TaskDefinitionKey good = lab.definition("web", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(11);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private final TaskDefinitionKey good = fixture.definition("web", CoreFixture.SMALL);
 
     @BeforeEach
     void machine() {
-        lab.worker(2_000 * 256, 2_000 * 128, Map.of());
+        fixture.worker(2_000 * 256, 2_000 * 128, Map.of());
     }
 
     private void create(TaskDefinitionKey definition, int desired, boolean rollback) {
-        lab.createService(
+        fixture.createService(
                 definition,
                 desired,
                 d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(rollback)));
     }
 
     private long update(TaskDefinitionKey definition) {
-        lab.updateService(definition, lab.service().desiredCount(), true);
-        return lab.service().primary().number();
+        fixture.updateService(definition, fixture.service().desiredCount(), true);
+        return fixture.service().primary().number();
     }
 
     private TaskDefinitionKey bad() {
-        TaskDefinitionKey bad = lab.definition("web", Lab.SMALL);
-        crew.breaks(bad);
+        TaskDefinitionKey bad = fixture.definition("web", CoreFixture.SMALL);
+        driver.breakDefinition(bad);
         return bad;
     }
 
     private List<String> said() {
-        return lab.service().events().stream().map(Service.Event::message).toList();
+        return fixture.service().events().stream().map(Service.Event::message).toList();
     }
 
     private long failedTasks(TaskDefinitionKey definition) {
-        return lab.state()
-                .tasksOf(Lab.WEB)
+        return fixture.state()
+                .tasksOf(CoreFixture.WEB)
                 .filter(task -> task.taskDefinition().equals(definition))
                 .filter(task -> "TaskFailedToStart".equals(task.stopCode()))
                 .count();
@@ -69,25 +69,27 @@ class CircuitBreakerTest {
 
     /** Tasks start and fail one after the other. */
     private void failOneByOne(TaskDefinitionKey bad) {
-        for (int i = 0; i < 3_000 && lab.service().primary().taskDefinition().equals(bad); i++) {
+        for (int i = 0;
+                i < 3_000 && fixture.service().primary().taskDefinition().equals(bad);
+                i++) {
             Task next = nextOf(bad);
             if (next == null) {
-                crew.reconcile();
+                driver.reconcile();
                 next = nextOf(bad);
             }
             if (next != null) {
-                lab.observe(next.id(), Task.Status.STOPPED, null);
+                fixture.observe(next.id(), Task.Status.STOPPED, null);
             }
-            lab.pass(Duration.ofSeconds(next == null ? 60 : 1));
-            if (lab.service().primary().stalled()) {
+            fixture.pass(Duration.ofSeconds(next == null ? 60 : 1));
+            if (fixture.service().primary().stalled()) {
                 return;
             }
         }
     }
 
     private @Nullable Task nextOf(TaskDefinitionKey definition) {
-        return lab.state()
-                .aliveOf(Lab.WEB)
+        return fixture.state()
+                .aliveOf(CoreFixture.WEB)
                 .filter(task -> task.taskDefinition().equals(definition) && task.wanted())
                 .findFirst()
                 .orElse(null);
@@ -97,17 +99,17 @@ class CircuitBreakerTest {
     @CsvSource({"1,3", "5,3", "6,3", "7,4", "100,50", "1000,200"})
     void itFailsAtHalfOfTheDesiredCountBetween3And200AndGoesBack(int desired, int threshold) {
         create(good, desired, true);
-        crew.converge();
-        long first = lab.service().primary().number();
+        driver.converge();
+        long first = fixture.service().primary().number();
         TaskDefinitionKey bad = bad();
         long second = update(bad);
         failOneByOne(bad);
 
         assertThat(failedTasks(bad)).isEqualTo(threshold);
-        Deployment back = lab.service().primary();
+        Deployment back = fixture.service().primary();
         assertThat(back.number()).isEqualTo(first);
-        ServiceDeployment row = lab.deploymentOf(second);
-        if (lab.service().deployments().size() > 1) {
+        ServiceDeployment row = fixture.deploymentOf(second);
+        if (fixture.service().deployments().size() > 1) {
             assertThat(back.rollout()).isEqualTo(Rollout.IN_PROGRESS);
             assertThat(back.rolloutReason())
                     .isEqualTo("ECS deployment circuit breaker: rolling back to deploymentId ecs-svc/" + first + ".");
@@ -118,115 +120,115 @@ class CircuitBreakerTest {
                 .contains(
                         "(service web) (deployment ecs-svc/" + second + ") deployment failed: tasks failed to start.",
                         "(service web) rolling back to deployment ecs-svc/" + first + ".");
-        crew.converge();
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.service().primary().running()).isEqualTo(desired);
-        assertThat(lab.service().spec().taskDefinition()).isEqualTo(good.toString());
-        assertThat(lab.state().releases().revisionsOf(Lab.WEB)).hasSize(2);
+        driver.converge();
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().running()).isEqualTo(desired);
+        assertThat(fixture.service().spec().taskDefinition()).isEqualTo(good.toString());
+        assertThat(fixture.state().releases().revisionsOf(CoreFixture.WEB)).hasSize(2);
     }
 
     @Test
     void theServiceServesAllTheTime() {
         create(good, 4, true);
-        crew.converge();
-        crew.watchAnew();
+        driver.converge();
+        driver.resetBounds();
         update(bad());
-        crew.converge();
-        assertThat(crew.fewestHealthy()).isEqualTo(4);
-        assertThat(crew.mostAlive()).isLessThanOrEqualTo(8);
+        driver.converge();
+        assertThat(driver.minHealthy()).isEqualTo(4);
+        assertThat(driver.maxAlive()).isLessThanOrEqualTo(8);
     }
 
     @Test
     void withoutACompletedDeploymentItStallsAndStartsNothingMore() {
         TaskDefinitionKey bad = bad();
         create(bad, 2, true);
-        crew.converge();
-        Deployment stalled = lab.service().primary();
+        driver.converge();
+        Deployment stalled = fixture.service().primary();
         assertThat(stalled.rollout()).isEqualTo(Rollout.FAILED);
         assertThat(stalled.rolloutReason()).isEqualTo("ECS deployment circuit breaker: tasks failed to start.");
-        assertThat(lab.latestDeployment().status()).isEqualTo(Status.STOPPED);
+        assertThat(fixture.latestDeployment().status()).isEqualTo(Status.STOPPED);
         long failed = failedTasks(bad);
-        lab.pass(Duration.ofHours(2));
-        crew.converge();
+        fixture.pass(Duration.ofHours(2));
+        driver.converge();
         assertThat(failedTasks(bad)).isLessThanOrEqualTo(failed);
-        assertThat(lab.state().aliveOf(Lab.WEB)).isEmpty();
+        assertThat(fixture.state().aliveOf(CoreFixture.WEB)).isEmpty();
 
         update(good);
-        crew.converge();
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        driver.converge();
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
     }
 
     @Test
     void withoutRollbackTheOldTasksStayAndNothingIsReplaced() {
         create(good, 3, false);
-        crew.converge();
+        driver.converge();
         update(bad());
-        crew.converge();
-        Service service = lab.service();
+        driver.converge();
+        Service service = fixture.service();
         assertThat(service.primary().rollout()).isEqualTo(Rollout.FAILED);
         assertThat(service.deployments()).hasSize(2);
         assertThat(service.deployments().getLast().running()).isEqualTo(3);
-        assertThat(lab.latestDeployment().reason())
+        assertThat(fixture.latestDeployment().reason())
                 .isEqualTo("Service deployment stopped because the circuit breaker threshold was" + " exceeded.");
-        lab.updateService(service.primary().taskDefinition(), 1, false);
-        crew.converge();
-        assertThat(crew.wanted()).as("scaling in still works").hasSize(1);
+        fixture.updateService(service.primary().taskDefinition(), 1, false);
+        driver.converge();
+        assertThat(driver.wanted()).as("scaling in still works").hasSize(1);
     }
 
     @Test
     void aRollbackThatFailsAsWellIsTheEnd() {
         create(good, 2, true);
-        crew.converge();
-        long first = lab.service().primary().number();
+        driver.converge();
+        long first = fixture.service().primary().number();
         TaskDefinitionKey bad = bad();
         long second = update(bad);
-        crew.breaks(good);
-        crew.wanted().forEach(task -> lab.observe(task.id(), Task.Status.STOPPED, 1));
-        crew.converge();
-        assertThat(lab.service().primary().number()).isEqualTo(first);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_FAILED);
-        assertThat(lab.service().ongoing()).isNull();
+        driver.breakDefinition(good);
+        driver.wanted().forEach(task -> fixture.observe(task.id(), Task.Status.STOPPED, 1));
+        driver.converge();
+        assertThat(fixture.service().primary().number()).isEqualTo(first);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_FAILED);
+        assertThat(fixture.service().ongoing()).isNull();
     }
 
     @Test
     void itGoesBackToTheLastCompletedDeploymentPastThoseThatWereNot() {
         create(good, 2, true);
-        crew.converge();
-        long first = lab.service().primary().number();
-        long second = update(lab.definition("web", Lab.SMALL));
-        crew.reconcile();
+        driver.converge();
+        long first = fixture.service().primary().number();
+        long second = update(fixture.definition("web", CoreFixture.SMALL));
+        driver.reconcile();
         long third = update(bad());
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.STOPPED);
-        assertThat(lab.deploymentOf(second).reason()).contains("Superseded");
-        assertThat(lab.deploymentOf(third).sources()).contains(first, second);
-        crew.converge();
-        assertThat(lab.service().primary().number()).isEqualTo(first);
-        assertThat(lab.deploymentOf(third).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.STOPPED);
+        assertThat(fixture.deploymentOf(second).reason()).contains("Superseded");
+        assertThat(fixture.deploymentOf(third).sources()).contains(first, second);
+        driver.converge();
+        assertThat(fixture.service().primary().number()).isEqualTo(first);
+        assertThat(fixture.deploymentOf(third).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
     }
 
     @Test
     void oneTaskThatRunsForgivesThoseThatDidNot() {
         create(good, 4, true);
-        crew.converge();
-        TaskDefinitionKey flaky = lab.definition("web", Lab.SMALL);
+        driver.converge();
+        TaskDefinitionKey flaky = fixture.definition("web", CoreFixture.SMALL);
         update(flaky);
-        crew.reconcile();
-        List<Task> tasks = crew.wanted().stream()
+        driver.reconcile();
+        List<Task> tasks = driver.wanted().stream()
                 .filter(task -> task.taskDefinition().equals(flaky))
                 .toList();
-        lab.observe(tasks.get(0).id(), Task.Status.STOPPED, null);
-        lab.observe(tasks.get(1).id(), Task.Status.STOPPED, null);
-        assertThat(lab.service().primary().failed()).isEqualTo(2);
-        lab.observe(tasks.get(2).id(), Task.Status.RUNNING, null);
-        assertThat(lab.service().primary().failed()).isZero();
-        lab.observe(tasks.get(3).id(), Task.Status.STOPPED, null);
-        assertThat(lab.service().primary().failed()).as("another one runs").isZero();
-        crew.converge();
-        assertThat(lab.service().primary().taskDefinition()).isEqualTo(flaky);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        fixture.observe(tasks.get(0).id(), Task.Status.STOPPED, null);
+        fixture.observe(tasks.get(1).id(), Task.Status.STOPPED, null);
+        assertThat(fixture.service().primary().failed()).isEqualTo(2);
+        fixture.observe(tasks.get(2).id(), Task.Status.RUNNING, null);
+        assertThat(fixture.service().primary().failed()).isZero();
+        fixture.observe(tasks.get(3).id(), Task.Status.STOPPED, null);
+        assertThat(fixture.service().primary().failed()).as("another one runs").isZero();
+        driver.converge();
+        assertThat(fixture.service().primary().taskDefinition()).isEqualTo(flaky);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
     }
 
     private TaskDefinitionKey checked() {
@@ -236,19 +238,19 @@ class CircuitBreakerTest {
                 .essential(true)
                 .healthCheck(HealthCheck.builder().command("CMD", "true").build())
                 .build();
-        return lab.definition(
+        return fixture.definition(
                 TaskDefinition.builder()
                         .family("checked")
                         .containerDefinitions(container)
                         .build(),
-                Lab.SMALL);
+                CoreFixture.SMALL);
     }
 
-    private void feels(Health health) {
-        crew.wanted().stream()
+    private void reportHealth(Health health) {
+        driver.wanted().stream()
                 .filter(task -> task.last() == Task.Status.RUNNING)
                 .filter(task -> task.containers().getFirst().health() == Health.UNKNOWN)
-                .forEach(task -> lab.report(
+                .forEach(task -> fixture.report(
                         task.id(),
                         Task.Status.RUNNING,
                         null,
@@ -258,105 +260,105 @@ class CircuitBreakerTest {
     @Test
     void tasksThatRunAndFailTheirHealthChecksCountToo() {
         create(good, 2, true);
-        crew.converge();
-        long first = lab.service().primary().number();
+        driver.converge();
+        long first = fixture.service().primary().number();
         long second = update(checked());
-        for (int i = 0; i < 40 && lab.service().primary().number() == second; i++) {
-            crew.reconcile();
-            crew.obey();
-            feels(Health.UNHEALTHY);
-            lab.pass(Duration.ofSeconds(10));
-            Audit.check(lab.state());
+        for (int i = 0; i < 40 && fixture.service().primary().number() == second; i++) {
+            driver.reconcile();
+            driver.runAgents();
+            reportHealth(Health.UNHEALTHY);
+            fixture.pass(Duration.ofSeconds(10));
+            StateInvariants.check(fixture.state());
         }
-        assertThat(lab.service().primary().number()).isEqualTo(first);
-        assertThat(lab.deploymentOf(second).trial()).isEqualTo(new ServiceDeployment.Trial(3, 3, true));
+        assertThat(fixture.service().primary().number()).isEqualTo(first);
+        assertThat(fixture.deploymentOf(second).trial()).isEqualTo(new ServiceDeployment.Trial(3, 3, true));
     }
 
     @Test
     void duringTheGracePeriodFailedHealthChecksCountForNothing() {
-        lab.createService(
+        fixture.createService(
                 checked(),
                 1,
                 spec -> spec.healthCheckGracePeriodSeconds(120)
                         .deploymentConfiguration(d -> d.deploymentCircuitBreaker(b -> b.enable(true))),
-                Lab.WEB);
-        crew.reconcile();
-        crew.obey();
-        feels(Health.UNHEALTHY);
-        lab.pass(Duration.ofSeconds(100));
-        crew.reconcile();
-        assertThat(lab.state().tasksOf(Lab.WEB)).singleElement().matches(Task::wanted);
-        lab.pass(Duration.ofSeconds(21));
-        assertThat(crew.reconcile()).isTrue();
-        crew.obey();
-        assertThat(lab.state().tasksOf(Lab.WEB)).hasSize(2);
+                CoreFixture.WEB);
+        driver.reconcile();
+        driver.runAgents();
+        reportHealth(Health.UNHEALTHY);
+        fixture.pass(Duration.ofSeconds(100));
+        driver.reconcile();
+        assertThat(fixture.state().tasksOf(CoreFixture.WEB)).singleElement().matches(Task::wanted);
+        fixture.pass(Duration.ofSeconds(21));
+        assertThat(driver.reconcile()).isTrue();
+        driver.runAgents();
+        assertThat(fixture.state().tasksOf(CoreFixture.WEB)).hasSize(2);
     }
 
     @Test
     void aDeploymentIsStoppedAndTheServiceGoesBack() {
         create(good, 2, false);
-        crew.converge();
-        long first = lab.service().primary().number();
-        long second = update(lab.definition("web", Lab.SMALL));
-        ServiceDeployment row = lab.deploymentOf(second);
+        driver.converge();
+        long first = fixture.service().primary().number();
+        long second = update(fixture.definition("web", CoreFixture.SMALL));
+        ServiceDeployment row = fixture.deploymentOf(second);
         assertThat(row.status()).isEqualTo(Status.PENDING);
-        crew.reconcile();
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.IN_PROGRESS);
+        driver.reconcile();
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.IN_PROGRESS);
 
-        assertThat(lab.apply(new ServiceCommand.StopServiceDeployment(row.key(), true)))
+        assertThat(fixture.apply(new ServiceCommand.StopServiceDeployment(row.key(), true)))
                 .isEqualTo(new Reply.Done());
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_REQUESTED);
-        assertThat(lab.apply(new ServiceCommand.StopServiceDeployment(row.key(), true)))
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_REQUESTED);
+        assertThat(fixture.apply(new ServiceCommand.StopServiceDeployment(row.key(), true)))
                 .isInstanceOfSatisfying(
                         Reply.Refused.class,
                         refused -> assertThat(refused.cause()).isEqualTo(Reply.Cause.CONFLICT));
-        lab.pass(Duration.ofMillis(100));
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_IN_PROGRESS);
-        crew.converge();
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
-        assertThat(lab.service().primary().number()).isEqualTo(first);
-        assertThat(lab.service().primary().running()).isEqualTo(2);
+        fixture.pass(Duration.ofMillis(100));
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_IN_PROGRESS);
+        driver.converge();
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
+        assertThat(fixture.service().primary().number()).isEqualTo(first);
+        assertThat(fixture.service().primary().running()).isEqualTo(2);
     }
 
     @Test
     void anAbortedDeploymentStaysAsItIs() {
         create(good, 3, true);
-        crew.converge();
-        long second = update(lab.definition("web", Lab.SMALL));
-        crew.reconcile();
-        lab.apply(new ServiceCommand.StopServiceDeployment(
-                lab.deploymentOf(second).key(), false));
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.STOP_REQUESTED);
-        crew.converge();
-        assertThat(lab.deploymentOf(second).status()).isEqualTo(Status.STOPPED);
-        assertThat(lab.service().primary().number()).isEqualTo(second);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        assertThat(crew.wanted()).hasSize(3);
+        driver.converge();
+        long second = update(fixture.definition("web", CoreFixture.SMALL));
+        driver.reconcile();
+        fixture.apply(new ServiceCommand.StopServiceDeployment(
+                fixture.deploymentOf(second).key(), false));
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.STOP_REQUESTED);
+        driver.converge();
+        assertThat(fixture.deploymentOf(second).status()).isEqualTo(Status.STOPPED);
+        assertThat(fixture.service().primary().number()).isEqualTo(second);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        assertThat(driver.wanted()).hasSize(3);
     }
 
     @Test
     void serviceDeploymentsAreKeptFor90DaysAndRevisionsAsLongAsTheService() {
         create(good, 1, true);
-        crew.converge();
-        update(lab.definition("web", Lab.SMALL));
-        crew.converge();
-        lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
-        crew.obey();
-        lab.pass(Duration.ofHours(2));
-        assertThat(lab.state().services().get(Lab.WEB)).isNull();
-        assertThat(lab.state().releases().revisionsOf(Lab.WEB)).isEmpty();
-        assertThat(lab.state().releases().deploymentsOf(Lab.WEB)).hasSize(2);
-        lab.pass(Duration.ofDays(91));
-        assertThat(lab.state().releases().deploymentsOf(Lab.WEB)).isEmpty();
+        driver.converge();
+        update(fixture.definition("web", CoreFixture.SMALL));
+        driver.converge();
+        fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, true));
+        driver.runAgents();
+        fixture.pass(Duration.ofHours(2));
+        assertThat(fixture.state().services().get(CoreFixture.WEB)).isNull();
+        assertThat(fixture.state().releases().revisionsOf(CoreFixture.WEB)).isEmpty();
+        assertThat(fixture.state().releases().deploymentsOf(CoreFixture.WEB)).hasSize(2);
+        fixture.pass(Duration.ofDays(91));
+        assertThat(fixture.state().releases().deploymentsOf(CoreFixture.WEB)).isEmpty();
     }
 
     @Test
     void bakeTimeKeepsARollingDeploymentInProgress() {
-        lab.createService(good, 1, d -> d.bakeTimeInMinutes(30));
-        crew.converge();
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.IN_PROGRESS);
-        lab.pass(Duration.ofMinutes(31));
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.latestDeployment().status()).isEqualTo(Status.SUCCESSFUL);
+        fixture.createService(good, 1, d -> d.bakeTimeInMinutes(30));
+        driver.converge();
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.IN_PROGRESS);
+        fixture.pass(Duration.ofMinutes(31));
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.latestDeployment().status()).isEqualTo(Status.SUCCESSFUL);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -21,27 +21,27 @@ import org.junit.jupiter.api.Test;
 
 /** Tests services that switch between the ECS deployment controller and an external one. */
 class ControllersTest {
-    private final Lab lab = new Lab(9);
-    private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-    private final Crew crew = new Crew(lab);
-    private final Sets sets = new Sets(lab);
+    private final CoreFixture fixture = new CoreFixture(9);
+    private final TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private final TaskSetDriver sets = new TaskSetDriver(fixture);
 
     @BeforeEach
     void addWorker() {
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
     }
 
     private Reply change(String controller, @Nullable TaskDefinitionKey definition) {
-        Service service = lab.service();
-        return lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
+        Service service = fixture.service();
+        return fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
                 service.version(),
                 service.spec().toBuilder()
                         .deploymentController(d -> d.type(controller))
                         .build(),
                 service.desiredCount(),
                 definition,
-                definition == null ? 0 : lab.ids.deployment()));
+                definition == null ? 0 : fixture.ids.deployment()));
     }
 
     private static String message(Reply reply) {
@@ -51,21 +51,21 @@ class ControllersTest {
 
     @Test
     void whatEcsHasDeployedBecomesASetThatCanBeDeleted() {
-        lab.createService(app, 3, 100, 200);
-        crew.converge();
-        List<Task> before = crew.wanted();
-        long number = lab.service().primary().number();
+        fixture.createService(app, 3, 100, 200);
+        driver.converge();
+        List<Task> before = driver.wanted();
+        long number = fixture.service().primary().number();
         assertThat(change("EXTERNAL", null)).isInstanceOf(Reply.Done.class);
-        crew.converge();
-        assertThat(crew.wanted()).extracting(Task::id).isEqualTo(ids(before));
+        driver.converge();
+        assertThat(driver.wanted()).extracting(Task::id).isEqualTo(ids(before));
         assertThat(sets.of(number).status()).isEqualTo(TaskSet.Status.ACTIVE);
         assertThat(sets.of(number).steady()).isTrue();
         assertThat(sets.of(number).spec().scale().value()).isEqualTo(100);
         long next = sets.create(app, 100);
-        sets.lead(next);
+        sets.makePrimary(next);
         sets.delete(number, true);
-        crew.converge();
-        assertThat(lab.service().deployments())
+        driver.converge();
+        assertThat(fixture.service().deployments())
                 .extracting(each -> each.number())
                 .containsOnly(next);
     }
@@ -78,71 +78,73 @@ class ControllersTest {
     void theSetThatServesIsReplacedByADeploymentOfEcs() {
         sets.service(4);
         long set = sets.create(app, 100);
-        sets.lead(set);
-        crew.converge();
-        TaskDefinitionKey next = lab.definition("app", Lab.SMALL);
-        crew.watchAnew();
+        sets.makePrimary(set);
+        driver.converge();
+        TaskDefinitionKey next = fixture.definition("app", CoreFixture.SMALL);
+        driver.resetBounds();
         assertThat(change("ECS", next)).isInstanceOf(Reply.Done.class);
-        assertThat(lab.service().external()).isFalse();
-        assertThat(lab.service().deployments()).hasSize(2).allMatch(each -> each.set() == null);
-        crew.converge();
-        assertThat(crew.fewestHealthy()).isGreaterThanOrEqualTo(4);
-        assertThat(lab.service().primary().taskDefinition()).isEqualTo(next);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.latestDeployment().sources()).containsExactly(set);
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        assertThat(fixture.service().external()).isFalse();
+        assertThat(fixture.service().deployments()).hasSize(2).allMatch(each -> each.set() == null);
+        driver.converge();
+        assertThat(driver.minHealthy()).isGreaterThanOrEqualTo(4);
+        assertThat(fixture.service().primary().taskDefinition()).isEqualTo(next);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.latestDeployment().sources()).containsExactly(set);
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void aFailedDeploymentAfterwardsGoesBackToWhatTheSetWas() {
         sets.service(2);
         long set = sets.create(app, 100);
-        sets.lead(set);
-        crew.converge();
-        TaskDefinitionKey bad = lab.definition("bad", Lab.SMALL);
-        crew.breaks(bad);
+        sets.makePrimary(set);
+        driver.converge();
+        TaskDefinitionKey bad = fixture.definition("bad", CoreFixture.SMALL);
+        driver.breakDefinition(bad);
         change("ECS", bad);
-        lab.apply(
-                new ServiceCommand.StopServiceDeployment(lab.latestDeployment().key(), true));
-        lab.pass(Duration.ofSeconds(1));
-        crew.converge();
-        assertThat(lab.service().primary().number()).isEqualTo(set);
-        assertThat(crew.wanted()).hasSize(2).allMatch(task -> task.deployment() == set);
+        fixture.apply(new ServiceCommand.StopServiceDeployment(
+                fixture.latestDeployment().key(), true));
+        fixture.pass(Duration.ofSeconds(1));
+        driver.converge();
+        assertThat(fixture.service().primary().number()).isEqualTo(set);
+        assertThat(driver.wanted()).hasSize(2).allMatch(task -> task.deployment() == set);
     }
 
     @Test
     void thereAndBackAgain() {
-        lab.createService(app, 2, 100, 200);
-        crew.converge();
-        long number = lab.service().primary().number();
+        fixture.createService(app, 2, 100, 200);
+        driver.converge();
+        long number = fixture.service().primary().number();
         change("EXTERNAL", null);
-        sets.lead(number);
+        sets.makePrimary(number);
         assertThat(change("ECS", app)).isInstanceOf(Reply.Done.class);
-        crew.converge();
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.service().primary().number()).isNotEqualTo(number);
+        driver.converge();
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().number()).isNotEqualTo(number);
         assertThat(Check.present(
-                                lab.service().deployment(lab.service().primary().number()), 0)
+                                fixture.service()
+                                        .deployment(fixture.service().primary().number()),
+                                0)
                         .set())
                 .isNull();
     }
 
     @Test
     void handsAreChangedOnlyInQuietTimes() {
-        lab.createService(app, 2, 100, 200);
+        fixture.createService(app, 2, 100, 200);
         assertThat(message(change("EXTERNAL", null))).contains("ongoing service deployment");
-        crew.converge();
+        driver.converge();
         assertThat(change("EXTERNAL", null)).isInstanceOf(Reply.Done.class);
         assertThat(message(change("ECS", app))).contains("requires a primary taskset");
         long second = sets.create(app, 0);
-        sets.lead(second);
+        sets.makePrimary(second);
         assertThat(message(change("ECS", app))).contains("multiple tasksets");
     }
 
     @Test
     void daemonsStayWithEcs() {
-        lab.createService(app, 0, spec -> spec.schedulingStrategy("DAEMON"), Lab.WEB);
-        crew.converge();
+        fixture.createService(app, 0, spec -> spec.schedulingStrategy("DAEMON"), CoreFixture.WEB);
+        driver.converge();
         assertThat(message(change("EXTERNAL", null))).contains("DAEMON");
     }
 }

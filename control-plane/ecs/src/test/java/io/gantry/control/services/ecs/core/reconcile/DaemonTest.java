@@ -7,8 +7,8 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -34,11 +34,11 @@ import software.amazon.awssdk.services.ecs.model.Service;
 class DaemonTest {
     private static final int STEPS = 150;
 
-    private Lab lab = new Lab(5);
-    private Crew crew = new Crew(lab);
+    private CoreFixture fixture = new CoreFixture(5);
+    private ServiceDriver driver = new ServiceDriver(fixture);
 
     private WorkerId worker() {
-        return lab.worker(1024, 2048, Map.of());
+        return fixture.worker(1024, 2048, Map.of());
     }
 
     private static Service spec(int minimum) {
@@ -52,25 +52,25 @@ class DaemonTest {
     }
 
     private void begin(int minimum) {
-        lab.createService(spec(minimum), definition(), 0);
+        fixture.createService(spec(minimum), definition(), 0);
     }
 
     private TaskDefinitionKey definition() {
-        return lab.definition("web", Lab.SMALL);
+        return fixture.definition("web", CoreFixture.SMALL);
     }
 
     private void set(WorkerId worker, Worker.Status status) {
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), status));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), status));
     }
 
     private List<WorkerId> places() {
-        return crew.wanted().stream().map(Task::worker).sorted().toList();
+        return driver.wanted().stream().map(Task::worker).sorted().toList();
     }
 
     private TaskId standalone(WorkerId worker) {
-        TaskDefinitionKey job = lab.definition("job", Lab.SMALL);
-        TaskId task = lab.started(lab.apply(lab.run(job, worker, null)));
-        lab.observe(task, Status.RUNNING, null);
+        TaskDefinitionKey job = fixture.definition("job", CoreFixture.SMALL);
+        TaskId task = fixture.started(fixture.apply(fixture.run(job, worker, null)));
+        fixture.observe(task, Status.RUNNING, null);
         return task;
     }
 
@@ -79,25 +79,25 @@ class DaemonTest {
         WorkerId a = worker();
         WorkerId b = worker();
         begin(0);
-        assertThat(lab.service().desiredCount()).isEqualTo(2);
-        crew.converge();
+        assertThat(fixture.service().desiredCount()).isEqualTo(2);
+        driver.converge();
         assertThat(places()).containsExactly(a, b);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(crew.said()).contains("has reached a steady state");
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(driver.latestEvent()).contains("has reached a steady state");
     }
 
     @Test
     void aMachineThatJoinsGetsItsTaskAndOneThatLeavesLosesIt() {
         WorkerId a = worker();
         begin(0);
-        crew.converge();
+        driver.converge();
         WorkerId b = worker();
-        crew.converge();
+        driver.converge();
         assertThat(places()).containsExactly(a, b);
-        lab.apply(new InstanceCommand.DeregisterWorker(a, true));
-        crew.converge();
+        fixture.apply(new InstanceCommand.DeregisterWorker(a, true));
+        driver.converge();
         assertThat(places()).containsExactly(b);
-        assertThat(lab.service().desiredCount()).isEqualTo(1);
+        assertThat(fixture.service().desiredCount()).isEqualTo(1);
     }
 
     @Test
@@ -105,32 +105,40 @@ class DaemonTest {
         WorkerId a = worker();
         WorkerId b = worker();
         begin(0);
-        crew.converge();
+        driver.converge();
         TaskId job = standalone(a);
         set(a, Worker.Status.DRAINING);
-        crew.converge();
+        driver.converge();
         assertThat(places()).containsExactly(a, b);
-        lab.observe(job, Status.STOPPED, 0);
-        crew.converge();
+        fixture.observe(job, Status.STOPPED, 0);
+        driver.converge();
         assertThat(places()).containsExactly(b);
-        assertThat(lab.service().desiredCount()).isEqualTo(1);
-        assertThat(crew.said()).contains("has reached a steady state");
+        assertThat(fixture.service().desiredCount()).isEqualTo(1);
+        assertThat(driver.latestEvent()).contains("has reached a steady state");
         set(a, Worker.Status.ACTIVE);
-        crew.converge();
+        driver.converge();
         assertThat(places()).containsExactly(a, b);
     }
 
     @Test
     void machinesThatLackAnAttributeAreLeftAloneAndLeftWhenTheyLoseIt() {
         WorkerId plain = worker();
-        WorkerId rack = lab.worker(1024, 2048, Map.of("ecs.capability.rack", ""));
+        WorkerId rack = fixture.worker(1024, 2048, Map.of("ecs.capability.rack", ""));
         var footprint = new Footprint(new Resources(256, 128), List.of(), List.of("ecs.capability.rack"));
-        lab.createService(spec(0), lab.definition("web", footprint), 0);
-        crew.converge();
+        fixture.createService(spec(0), fixture.definition("web", footprint), 0);
+        driver.converge();
         assertThat(places()).containsExactly(rack).doesNotContain(plain);
-        lab.apply(new InstanceCommand.RegisterWorker(
-                rack, true, Lab.CLUSTER, Map.of(), List.of(), new Resources(1024, 2048), List.of(), null, List.of()));
-        crew.converge();
+        fixture.apply(new InstanceCommand.RegisterWorker(
+                rack,
+                true,
+                CoreFixture.CLUSTER,
+                Map.of(),
+                List.of(),
+                new Resources(1024, 2048),
+                List.of(),
+                null,
+                List.of()));
+        driver.converge();
         assertThat(places()).isEmpty();
     }
 
@@ -138,22 +146,23 @@ class DaemonTest {
     void anUpdateStopsBeforeItStartsOnEachMachine() {
         List<WorkerId> workers = List.of(worker(), worker(), worker());
         begin(0);
-        crew.converge();
-        lab.updateService(definition(), 0, true);
+        driver.converge();
+        fixture.updateService(definition(), 0, true);
         for (int i = 0; i < 40; i++) {
-            crew.reconcile();
+            driver.reconcile();
             for (WorkerId worker : workers) {
-                assertThat(lab.state().aliveOn(worker).filter(Task::wanted).count())
+                assertThat(fixture.state().aliveOn(worker).filter(Task::wanted).count())
                         .isLessThanOrEqualTo(1);
-                assertThat(lab.state().aliveOn(worker).count()).isLessThanOrEqualTo(1);
+                assertThat(fixture.state().aliveOn(worker).count()).isLessThanOrEqualTo(1);
             }
-            crew.obey();
-            lab.pass(Duration.ofSeconds(5));
+            driver.runAgents();
+            fixture.pass(Duration.ofSeconds(5));
         }
-        assertThat(crew.wanted())
+        assertThat(driver.wanted())
                 .hasSize(3)
-                .allMatch(task -> task.deployment() == lab.service().primary().number());
-        assertThat(lab.service().deployments()).hasSize(1);
+                .allMatch(
+                        task -> task.deployment() == fixture.service().primary().number());
+        assertThat(fixture.service().deployments()).hasSize(1);
     }
 
     @Test
@@ -162,90 +171,92 @@ class DaemonTest {
             worker();
         }
         begin(50);
-        crew.converge();
-        crew.watchAnew();
-        lab.updateService(definition(), 0, true);
-        crew.converge();
-        assertThat(crew.fewestHealthy()).isEqualTo(2);
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(lab.service().primary().running()).isEqualTo(4);
+        driver.converge();
+        driver.resetBounds();
+        fixture.updateService(definition(), 0, true);
+        driver.converge();
+        assertThat(driver.minHealthy()).isEqualTo(2);
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(fixture.service().primary().running()).isEqualTo(4);
     }
 
     @Test
     void roomIsKeptForTheTaskThatAMachineStillLacks() {
         var big = new Footprint(new Resources(800, 128), List.of(), List.of());
-        lab.createService(spec(0), lab.definition("web", big), 0);
+        fixture.createService(spec(0), fixture.definition("web", big), 0);
         WorkerId worker = worker();
-        TaskDefinitionKey job = lab.definition("job", Lab.SMALL);
-        Reply reply = lab.apply(lab.run(job, worker, null));
+        TaskDefinitionKey job = fixture.definition("job", CoreFixture.SMALL);
+        Reply reply = fixture.apply(fixture.run(job, worker, null));
         assertThat(((EcsReply.Started) reply).started()).isEmpty();
-        crew.converge();
+        driver.converge();
         assertThat(places()).containsExactly(worker);
     }
 
     @Test
     void aMachineWithoutRoomCountsAndIsNamedInTheEvents() {
         WorkerId full = worker();
-        TaskDefinitionKey job = lab.definition("job", new Footprint(new Resources(1000, 128), List.of(), List.of()));
-        lab.started(lab.apply(lab.run(job, full, null)));
+        TaskDefinitionKey job =
+                fixture.definition("job", new Footprint(new Resources(1000, 128), List.of(), List.of()));
+        fixture.started(fixture.apply(fixture.run(job, full, null)));
         begin(0);
-        assertThat(lab.service().desiredCount()).isEqualTo(1);
-        crew.reconcile();
-        assertThat(crew.said()).contains("insufficient CPU");
-        assertThat(crew.wanted()).isEmpty();
+        assertThat(fixture.service().desiredCount()).isEqualTo(1);
+        driver.reconcile();
+        assertThat(driver.latestEvent()).contains("insufficient CPU");
+        assertThat(driver.wanted()).isEmpty();
     }
 
     @Test
     void itIsDeletedWithoutForce() {
         worker();
         begin(0);
-        crew.converge();
-        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false))).isInstanceOf(Reply.Done.class);
-        crew.obey();
-        assertThat(lab.service().status()).isEqualTo(LifeStatus.INACTIVE);
-        Audit.check(lab.state());
+        driver.converge();
+        assertThat(fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, false)))
+                .isInstanceOf(Reply.Done.class);
+        driver.runAgents();
+        assertThat(fixture.service().status()).isEqualTo(LifeStatus.INACTIVE);
+        StateInvariants.check(fixture.state());
     }
 
     @Test
     void aPlanForAMachineThatIsNotWantedIsRefused() {
         WorkerId a = worker();
         begin(0);
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
         set(a, Worker.Status.DRAINING);
-        Reply reply = lab.apply(Check.present(plan, "plan"));
+        Reply reply = fixture.apply(Check.present(plan, "plan"));
         assertThat(((EcsReply.Started) reply).started()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void whateverMachinesDoEachEndsUpWithOneTask(long seed) {
-        lab = new Lab(seed);
-        crew = new Crew(lab);
+        fixture = new CoreFixture(seed);
+        driver = new ServiceDriver(fixture);
         var workers = new ArrayList<WorkerId>();
         workers.add(worker());
-        begin(lab.random.nextInt(3) * 50);
+        begin(fixture.random.nextInt(3) * 50);
         for (int step = 0; step < STEPS; step++) {
-            WorkerId any = workers.get(lab.random.nextInt(workers.size()));
-            switch (lab.random.nextInt(9)) {
+            WorkerId any = workers.get(fixture.random.nextInt(workers.size()));
+            switch (fixture.random.nextInt(9)) {
                 case 0 -> workers.add(worker());
                 case 1 -> set(any, Worker.Status.DRAINING);
                 case 2 -> set(any, Worker.Status.ACTIVE);
-                case 3 -> lab.apply(new InstanceCommand.DeregisterWorker(any, true));
-                case 4 -> lab.updateService(definition(), 0, true);
-                case 5 -> lab.pass(Duration.ofSeconds(lab.random.nextInt(60)));
-                case 6 -> crew.obey();
-                default -> crew.reconcile();
+                case 3 -> fixture.apply(new InstanceCommand.DeregisterWorker(any, true));
+                case 4 -> fixture.updateService(definition(), 0, true);
+                case 5 -> fixture.pass(Duration.ofSeconds(fixture.random.nextInt(60)));
+                case 6 -> driver.runAgents();
+                default -> driver.reconcile();
             }
-            Audit.check(lab.state());
+            StateInvariants.check(fixture.state());
         }
-        crew.converge();
-        List<WorkerId> active = lab.state()
-                .workersOf(Lab.CLUSTER)
+        driver.converge();
+        List<WorkerId> active = fixture.state()
+                .workersOf(CoreFixture.CLUSTER)
                 .filter(worker -> worker.status() == Worker.Status.ACTIVE)
                 .map(Worker::id)
                 .sorted()
                 .toList();
         assertThat(places()).isEqualTo(active);
-        assertThat(lab.service().desiredCount()).isEqualTo(active.size());
+        assertThat(fixture.service().desiredCount()).isEqualTo(active.size());
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -33,27 +33,30 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 /** Checks that deployments keep their invariants and terminate, under random strategies and events. */
 class DeploymentPropertyTest {
     private static final int STEPS = 250;
-    private static final int MOST_PLANS = 30;
+    private static final int MAX_PLANS = 30;
 
     /** So many tasks that each of the percentages here makes a difference. */
     private static final int ENOUGH = 2;
 
-    private Lab lab = new Lab(0);
+    private CoreFixture fixture = new CoreFixture(0);
     private final Set<TaskDefinitionKey> broken = new HashSet<>();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
     void deploymentsKeepTheRulesAndComeToAnEnd(long seed) {
-        lab = new Lab(seed);
+        fixture = new CoreFixture(seed);
         for (int i = 0; i < 3; i++) {
-            lab.worker(8192, 8192, Map.of());
+            fixture.worker(8192, 8192, Map.of());
         }
-        lab.createService(
-                lab.definition("web", Lab.SMALL), 3, spec -> spec.deploymentConfiguration(configuration()), Lab.WEB);
+        fixture.createService(
+                fixture.definition("web", CoreFixture.SMALL),
+                3,
+                spec -> spec.deploymentConfiguration(configuration()),
+                CoreFixture.WEB);
         for (int step = 0; step < STEPS; step++) {
-            happen();
+            randomStep();
             planUntilQuiet();
-            Audit.check(lab.state());
+            StateInvariants.check(fixture.state());
         }
         broken.clear();
         leaveRoom();
@@ -61,25 +64,27 @@ class DeploymentPropertyTest {
         assertEnded();
         update(false);
         settle();
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(lab.service().steady()).isTrue();
-        assertThat(lab.service().primary().running()).isEqualTo(lab.service().desiredCount());
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(fixture.service().steady()).isTrue();
+        assertThat(fixture.service().primary().running())
+                .isEqualTo(fixture.service().desiredCount());
     }
 
     /** With few tasks the percentages may leave no way on, as they do in ECS. */
     private void leaveRoom() {
-        if (lab.service().desiredCount() < ENOUGH) {
-            lab.updateService(lab.service().primary().taskDefinition(), ENOUGH, false);
+        if (fixture.service().desiredCount() < ENOUGH) {
+            fixture.updateService(fixture.service().primary().taskDefinition(), ENOUGH, false);
         }
     }
 
     private void assertEnded() {
-        Service service = lab.service();
+        Service service = fixture.service();
         assertThat(service.ongoing())
                 .as(
                         "%s %s",
-                        service, lab.state().releases().deployments().values().toList())
+                        service,
+                        fixture.state().releases().deployments().values().toList())
                 .isNull();
         if (service.primary().rollout() == Rollout.COMPLETED) {
             assertThat(service.deployments()).hasSize(1);
@@ -103,10 +108,10 @@ class DeploymentPropertyTest {
         builder.strategy(strategy);
         if (strategy == DeploymentStrategy.ROLLING) {
             return builder.deploymentCircuitBreaker(
-                            b -> b.enable(lab.random.nextBoolean()).rollback(lab.random.nextBoolean()))
+                            b -> b.enable(fixture.random.nextBoolean()).rollback(fixture.random.nextBoolean()))
                     .build();
         }
-        return builder.bakeTimeInMinutes(lab.random.nextInt(3))
+        return builder.bakeTimeInMinutes(fixture.random.nextInt(3))
                 .linearConfiguration(l -> l.stepPercent(35.0).stepBakeTimeInMinutes(1))
                 .canaryConfiguration(c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(1))
                 .lifecycleHooks(hook(), hook())
@@ -114,7 +119,7 @@ class DeploymentPropertyTest {
     }
 
     private DeploymentLifecycleHook hook() {
-        boolean pause = lab.random.nextInt(3) == 0;
+        boolean pause = fixture.random.nextInt(3) == 0;
         return DeploymentLifecycleHook.builder()
                 .targetType(pause ? "PAUSE" : "AWS_LAMBDA")
                 .hookTargetArn(pause ? null : "http://hook")
@@ -127,26 +132,27 @@ class DeploymentPropertyTest {
                 .build();
     }
 
-    private void happen() {
-        switch (lab.random.nextInt(14)) {
-            case 0 -> update(lab.random.nextInt(3) == 0);
-            case 1 -> lab.updateService(lab.service().primary().taskDefinition(), lab.random.nextInt(6), false);
+    private void randomStep() {
+        switch (fixture.random.nextInt(14)) {
+            case 0 -> update(fixture.random.nextInt(3) == 0);
+            case 1 ->
+                fixture.updateService(fixture.service().primary().taskDefinition(), fixture.random.nextInt(6), false);
             case 2 -> stop();
             case 3, 4 -> answer(any(List.of(HookStatus.values())));
-            case 5 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
-            case 6, 7, 8 -> lab.pass(Duration.ofSeconds(lab.random.nextInt(120)));
-            default -> obey();
+            case 5 -> fixture.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
+            case 6, 7, 8 -> fixture.pass(Duration.ofSeconds(fixture.random.nextInt(120)));
+            default -> runAgents();
         }
     }
 
     private void update(boolean bad) {
-        Service known = lab.service();
-        TaskDefinitionKey next = lab.definition("web", Lab.SMALL);
+        Service known = fixture.service();
+        TaskDefinitionKey next = fixture.definition("web", CoreFixture.SMALL);
         if (bad) {
             broken.add(next);
         }
-        lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
                 known.version(),
                 known.spec().toBuilder()
                         .taskDefinition(next.toString())
@@ -154,32 +160,32 @@ class DeploymentPropertyTest {
                         .build(),
                 known.desiredCount(),
                 next,
-                lab.ids.deployment()));
+                fixture.ids.deployment()));
     }
 
     private void stop() {
-        ServiceDeployment.Key ongoing = lab.service().ongoing();
-        if (ongoing != null && lab.random.nextInt(3) == 0) {
-            lab.apply(new ServiceCommand.StopServiceDeployment(ongoing, lab.random.nextBoolean()));
+        ServiceDeployment.Key ongoing = fixture.service().ongoing();
+        if (ongoing != null && fixture.random.nextInt(3) == 0) {
+            fixture.apply(new ServiceCommand.StopServiceDeployment(ongoing, fixture.random.nextBoolean()));
         }
     }
 
     private @Nullable Staging staging() {
-        ServiceDeployment.Key key = lab.service().ongoing();
+        ServiceDeployment.Key key = fixture.service().ongoing();
         return key == null
                 ? null
-                : Check.present(lab.state().releases().deployments().get(key), key)
+                : Check.present(fixture.state().releases().deployments().get(key), key)
                         .staging();
     }
 
     private void answer(HookStatus status) {
         Staging staging = staging();
-        ServiceDeployment.Key key = lab.service().ongoing();
+        ServiceDeployment.Key key = fixture.service().ongoing();
         if (staging == null || key == null) {
             return;
         }
         for (Staging.Hook hook : staging.hooks()) {
-            lab.apply(
+            fixture.apply(
                     hook.pause()
                             ? new ServiceCommand.ContinueServiceDeployment(key, hook.id(), status == HookStatus.FAILED)
                             : new ServiceCommand.ReportHook(key, hook.id(), status, 1_000, null));
@@ -187,43 +193,44 @@ class DeploymentPropertyTest {
     }
 
     private TaskId anyTask() {
-        List<Task> tasks = lab.state().aliveOf(Lab.WEB).toList();
-        return tasks.isEmpty() ? lab.ids.task() : any(tasks).id();
+        List<Task> tasks = fixture.state().aliveOf(CoreFixture.WEB).toList();
+        return tasks.isEmpty() ? fixture.ids.task() : any(tasks).id();
     }
 
-    private void obey() {
-        lab.state()
-                .aliveOf(Lab.WEB)
-                .filter(_ -> lab.random.nextBoolean())
+    private void runAgents() {
+        fixture.state()
+                .aliveOf(CoreFixture.WEB)
+                .filter(_ -> fixture.random.nextBoolean())
                 .toList()
-                .forEach(this::obey);
+                .forEach(this::runAgents);
     }
 
-    private void obey(Task task) {
+    private void runAgents(Task task) {
         if (!task.wanted() || task.last() == Status.PENDING) {
             boolean runs = task.wanted() && !broken.contains(task.taskDefinition());
-            lab.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, null);
+            fixture.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, null);
         }
     }
 
     private void planUntilQuiet() {
-        for (int plans = 0; plans < MOST_PLANS; plans++) {
-            Service service = lab.service();
-            CommitPlan plan = Reconciler.next(lab.state(), service, lab.ids, lab.random);
+        for (int plans = 0; plans < MAX_PLANS; plans++) {
+            Service service = fixture.service();
+            CommitPlan plan = Reconciler.next(fixture.state(), service, fixture.ids, fixture.random);
             if (plan == null) {
                 return;
             }
             Service lane = Check.present(Lanes.find(service, plan.lane()), plan);
-            ServiceTasks before = ServiceTasks.of(lab.state(), lane);
-            lab.apply(plan);
+            ServiceTasks before = ServiceTasks.of(fixture.state(), lane);
+            fixture.apply(plan);
             check(before);
         }
-        throw new AssertionError("plans without end: " + lab.service().events().getFirst());
+        throw new AssertionError(
+                "plans without end: " + fixture.service().events().getFirst());
     }
 
     private void check(ServiceTasks before) {
         Service lane = before.service();
-        ServiceTasks after = ServiceTasks.of(lab.state(), lane);
+        ServiceTasks after = ServiceTasks.of(fixture.state(), lane);
         assertThat(after.alive()).isLessThanOrEqualTo(Math.max(before.alive(), lane.maximum()));
         int least = Math.min(lane.minimumHealthy(), lane.desiredCount());
         assertThat(after.healthy()).isGreaterThanOrEqualTo(Math.min(before.healthy(), least));
@@ -235,14 +242,14 @@ class DeploymentPropertyTest {
     private void settle() {
         for (int i = 0; i < 400; i++) {
             planUntilQuiet();
-            lab.state().aliveOf(Lab.WEB).toList().forEach(this::obey);
+            fixture.state().aliveOf(CoreFixture.WEB).toList().forEach(this::runAgents);
             answer(HookStatus.SUCCEEDED);
-            lab.pass(Duration.ofSeconds(30));
-            Audit.check(lab.state());
+            fixture.pass(Duration.ofSeconds(30));
+            StateInvariants.check(fixture.state());
         }
     }
 
     private <T> T any(List<T> all) {
-        return all.get(lab.random.nextInt(all.size()));
+        return all.get(fixture.random.nextInt(all.size()));
     }
 }

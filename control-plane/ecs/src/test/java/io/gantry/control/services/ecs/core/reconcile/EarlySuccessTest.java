@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.rollout.EarlySuccess;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
@@ -20,9 +20,9 @@ import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
 /** Tests rolling deployments that succeed before all of their tasks run. */
 class EarlySuccessTest {
-    private final Lab lab = new Lab(5);
-    private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-    private final Crew crew = new Crew(lab);
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
 
     private static DeploymentConfiguration criteria(int percent, String cleanup) {
         return DeploymentConfiguration.builder()
@@ -34,21 +34,21 @@ class EarlySuccessTest {
     }
 
     private void create(DeploymentConfiguration configuration, int desired) {
-        lab.createService(web, desired, spec -> spec.deploymentConfiguration(configuration), Lab.WEB);
+        fixture.createService(web, desired, spec -> spec.deploymentConfiguration(configuration), CoreFixture.WEB);
     }
 
     /** One look after the other, until the service deployment is over. */
     private void untilOver() {
-        for (int i = 0; i < 100 && !lab.latestDeployment().status().over(); i++) {
-            crew.reconcile();
-            crew.obey();
-            lab.pass(Duration.ofSeconds(5));
+        for (int i = 0; i < 100 && !fixture.latestDeployment().status().over(); i++) {
+            driver.reconcile();
+            driver.runAgents();
+            fixture.pass(Duration.ofSeconds(5));
         }
     }
 
     private long running(long revision) {
-        return lab.state()
-                .aliveOf(Lab.WEB)
+        return fixture.state()
+                .aliveOf(CoreFixture.WEB)
                 .filter(task -> task.deployment() == revision)
                 .filter(task -> task.last() == Task.Status.RUNNING)
                 .count();
@@ -74,40 +74,40 @@ class EarlySuccessTest {
 
     @Test
     void aDeploymentForWhichThereIsNotRoomEnoughSucceedsWithWhatThereIs() {
-        lab.worker(256 * 8, 8192, Map.of());
+        fixture.worker(256 * 8, 8192, Map.of());
         create(criteria(80, "BLOCKING"), 10);
         untilOver();
-        ServiceDeployment row = lab.latestDeployment();
+        ServiceDeployment row = fixture.latestDeployment();
         assertThat(row.status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(lab.service().primary().running()).isEqualTo(8);
-        assertThat(lab.service().steady()).isFalse();
-        lab.worker(4096, 4096, Map.of());
-        crew.converge();
-        assertThat(lab.service().primary().running()).isEqualTo(10);
-        assertThat(lab.service().steady()).isTrue();
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().running()).isEqualTo(8);
+        assertThat(fixture.service().steady()).isFalse();
+        fixture.worker(4096, 4096, Map.of());
+        driver.converge();
+        assertThat(fixture.service().primary().running()).isEqualTo(10);
+        assertThat(fixture.service().steady()).isTrue();
         assertThat(row.tallies().getFirst().tasks().running()).as("as it ended").isEqualTo(8);
     }
 
     @Test
     void healthTakesItsTimeAsEver() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         create(criteria(50, "DEFERRED"), 4);
-        crew.reconcile();
-        crew.obey();
-        lab.pass(Duration.ofSeconds(30));
-        assertThat(lab.latestDeployment().status().over()).isFalse();
-        lab.pass(Duration.ofSeconds(11));
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        driver.reconcile();
+        driver.runAgents();
+        fixture.pass(Duration.ofSeconds(30));
+        assertThat(fixture.latestDeployment().status().over()).isFalse();
+        fixture.pass(Duration.ofSeconds(11));
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 
     /** A task of the earlier revision that must not stop. */
     private Task guarded() {
-        lab.worker(8192, 8192, Map.of());
-        crew.converge();
-        Task guarded = crew.wanted().getFirst();
-        lab.apply(new TaskCommand.ProtectTasks(List.of(guarded.id()), 1_800_000));
-        lab.updateService(web, 4, true);
+        fixture.worker(8192, 8192, Map.of());
+        driver.converge();
+        Task guarded = driver.wanted().getFirst();
+        fixture.apply(new TaskCommand.ProtectTasks(List.of(guarded.id()), 1_800_000));
+        fixture.updateService(web, 4, true);
         return guarded;
     }
 
@@ -116,14 +116,14 @@ class EarlySuccessTest {
         create(criteria(100, "DEFERRED"), 4);
         Task guarded = guarded();
         untilOver();
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
-        assertThat(lab.service().deployments()).hasSize(2);
-        assertThat(lab.task(guarded.id()).wanted()).isTrue();
-        lab.pass(Duration.ofMinutes(31));
-        crew.converge();
-        assertThat(lab.task(guarded.id()).alive()).isFalse();
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(lab.service().steady()).isTrue();
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        assertThat(fixture.service().deployments()).hasSize(2);
+        assertThat(fixture.task(guarded.id()).wanted()).isTrue();
+        fixture.pass(Duration.ofMinutes(31));
+        driver.converge();
+        assertThat(fixture.task(guarded.id()).alive()).isFalse();
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(fixture.service().steady()).isTrue();
     }
 
     @Test
@@ -131,26 +131,26 @@ class EarlySuccessTest {
         create(criteria(100, "BLOCKING"), 4);
         Task guarded = guarded();
         untilOver();
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.IN_PROGRESS);
-        lab.pass(Duration.ofMinutes(31));
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.IN_PROGRESS);
+        fixture.pass(Duration.ofMinutes(31));
         untilOver();
-        assertThat(lab.task(guarded.id()).alive()).isFalse();
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        assertThat(fixture.task(guarded.id()).alive()).isFalse();
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void theBakeTimeComesFirst() {
-        lab.worker(256 * 2, 8192, Map.of());
+        fixture.worker(256 * 2, 8192, Map.of());
         create(criteria(50, "DEFERRED").toBuilder().bakeTimeInMinutes(5).build(), 4);
-        crew.reconcile();
-        crew.obey();
-        lab.pass(Duration.ofSeconds(41));
-        assertThat(lab.latestDeployment().times().baking())
-                .isEqualTo(lab.state().nowMillis());
-        lab.pass(Duration.ofMinutes(4));
-        assertThat(lab.latestDeployment().status().over()).isFalse();
-        lab.pass(Duration.ofMinutes(1));
-        assertThat(lab.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        driver.reconcile();
+        driver.runAgents();
+        fixture.pass(Duration.ofSeconds(41));
+        assertThat(fixture.latestDeployment().times().baking())
+                .isEqualTo(fixture.state().nowMillis());
+        fixture.pass(Duration.ofMinutes(4));
+        assertThat(fixture.latestDeployment().status().over()).isFalse();
+        fixture.pass(Duration.ofMinutes(1));
+        assertThat(fixture.latestDeployment().status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 
     @Test
@@ -158,18 +158,19 @@ class EarlySuccessTest {
         var watched = criteria(50, "DEFERRED").toBuilder()
                 .deploymentCircuitBreaker(b -> b.enable(true).rollback(true))
                 .build();
-        lab.worker(256 * 2, 8192, Map.of());
+        fixture.worker(256 * 2, 8192, Map.of());
         create(watched, 4);
         untilOver();
-        crew.breaks(web);
-        lab.worker(8192, 8192, Map.of());
+        driver.breakDefinition(web);
+        fixture.worker(8192, 8192, Map.of());
         for (int i = 0; i < 30; i++) {
-            crew.reconcile();
-            crew.obey();
-            lab.pass(Duration.ofSeconds(60));
+            driver.reconcile();
+            driver.runAgents();
+            fixture.pass(Duration.ofSeconds(60));
         }
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-        assertThat(running(lab.service().primary().number())).isEqualTo(2);
-        assertThat(Check.present(lab.latestDeployment(), 0).status()).isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(running(fixture.service().primary().number())).isEqualTo(2);
+        assertThat(Check.present(fixture.latestDeployment(), 0).status())
+                .isEqualTo(ServiceDeployment.Status.SUCCESSFUL);
     }
 }

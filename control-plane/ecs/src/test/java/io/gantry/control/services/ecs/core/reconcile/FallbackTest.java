@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import java.util.List;
 import java.util.Map;
@@ -15,37 +15,37 @@ import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 
 /** The tag {@code gantry:capacity-fallback}. */
 class FallbackTest {
-    private final Lab lab = new Lab(1);
-    private final Crew crew = new Crew(lab);
+    private final CoreFixture fixture = new CoreFixture(1);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
 
     @BeforeEach
     void begin() {
         for (String name : List.of("a", "b", "c")) {
-            lab.apply(new ClusterCommand.CreateCapacityProvider(
+            fixture.apply(new ClusterCommand.CreateCapacityProvider(
                     CapacityProvider.builder().name(name).build()));
         }
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("a", "b", "c"), List.of()));
     }
 
     private void worker(String provider, int tasks) {
-        lab.worker(256 * tasks, 65_536, Map.of("gantry.capacity-provider", provider));
+        fixture.worker(256 * tasks, 65_536, Map.of("gantry.capacity-provider", provider));
     }
 
     private void create(int desired, String fallback) {
-        lab.createService(
-                lab.definition("web", Lab.SMALL),
+        fixture.createService(
+                fixture.definition("web", CoreFixture.SMALL),
                 desired,
                 spec -> spec.capacityProviderStrategy(CapacityProviderStrategyItem.builder()
                         .capacityProvider("a")
                         .base(0)
                         .weight(1)
                         .build()),
-                Lab.WEB,
+                CoreFixture.WEB,
                 Map.of("gantry:capacity-fallback", fallback));
     }
 
     private Map<String, Long> shares() {
-        return crew.wanted().stream()
+        return driver.wanted().stream()
                 .collect(Collectors.groupingBy(
                         task -> String.valueOf(task.provision().provider()), TreeMap::new, Collectors.counting()));
     }
@@ -56,7 +56,7 @@ class FallbackTest {
         worker("b", 9);
         worker("c", 1);
         create(5, "c+b");
-        crew.converge();
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 2L, "b", 2L, "c", 1L));
     }
 
@@ -65,24 +65,24 @@ class FallbackTest {
         worker("a", 2);
         worker("b", 9);
         create(4, "b");
-        crew.converge();
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 2L, "b", 2L));
         worker("a", 9);
-        lab.updateService(lab.service().primary().taskDefinition(), 6, false);
-        crew.converge();
+        fixture.updateService(fixture.service().primary().taskDefinition(), 6, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 4L, "b", 2L));
-        lab.updateService(lab.service().primary().taskDefinition(), 4, false);
-        crew.converge();
+        fixture.updateService(fixture.service().primary().taskDefinition(), 4, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 4L));
     }
 
     @Test
     void providersThatTheClusterHasNoLongerAreLeftOut() {
         worker("b", 9);
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a"), List.of()));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("a"), List.of()));
         create(1, "b");
-        crew.converge();
-        assertThat(crew.wanted()).isEmpty();
-        assertThat(crew.said()).contains("No Container Instances were found in your capacity");
+        driver.converge();
+        assertThat(driver.wanted()).isEmpty();
+        assertThat(driver.latestEvent()).contains("No Container Instances were found in your capacity");
     }
 }

@@ -9,8 +9,8 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Transitions;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.ConfirmLease;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -39,35 +39,36 @@ class FencingTest {
     private static final Policy KEEP_RETURNED = new Policy(3_600_000, 15_000, 60_000, true);
     private static final Map<String, String> LEASES = Map.of("gantry.capability.lease", "");
 
-    private Lab lab = new Lab(5);
-    private Crew crew = new Crew(lab);
-    private WorkerId first = lab.worker(4096, 4096, LEASES);
+    private CoreFixture fixture = new CoreFixture(5);
+    private ServiceDriver driver = new ServiceDriver(fixture);
+    private WorkerId first = fixture.worker(4096, 4096, LEASES);
 
     private void upgrade(Policy policy) {
         for (Command command : List.of(new Command.RaiseLevel(3), new Command.SetPolicy(policy))) {
-            lab.become(ClusterState.of(Transitions.apply(lab.whole().state(), command, lab.time.nowMillis())
-                    .state()));
+            fixture.setState(
+                    ClusterState.of(Transitions.apply(fixture.globalState().state(), command, fixture.time.nowMillis())
+                            .state()));
         }
     }
 
     private void create(int count, int maximumPercent, Map<String, String> tags) {
-        lab.createService(
-                lab.definition("app", Lab.SMALL),
+        fixture.createService(
+                fixture.definition("app", CoreFixture.SMALL),
                 count,
                 spec -> spec.deploymentConfiguration(
                         each -> each.minimumHealthyPercent(0).maximumPercent(maximumPercent)),
-                Lab.WEB,
+                CoreFixture.WEB,
                 tags);
-        crew.converge();
+        driver.converge();
     }
 
     private void scale(int count) {
-        lab.updateService(lab.service().primary().taskDefinition(), count, false);
-        crew.converge();
+        fixture.updateService(fixture.service().primary().taskDefinition(), count, false);
+        driver.converge();
     }
 
     private void tag(Taggable.Kind kind, String name, Map<String, String> tags) {
-        lab.apply(new ClusterCommand.TagResource(new Taggable(kind, name), Lab.tags(tags)));
+        fixture.apply(new ClusterCommand.TagResource(new Taggable(kind, name), CoreFixture.tags(tags)));
     }
 
     private static Map<String, String> tags(String text) {
@@ -79,18 +80,18 @@ class FencingTest {
     }
 
     private Task task() {
-        return crew.wanted().getFirst();
+        return driver.wanted().getFirst();
     }
 
     private Reply confirm(long request) {
-        return lab.apply(
-                new ConfirmLease(task().id(), request, lab.machine(first).session()));
+        return fixture.apply(
+                new ConfirmLease(task().id(), request, fixture.machine(first).session()));
     }
 
     private void loseFirst() {
-        long session = lab.machine(first).session();
-        lab.apply(new InstanceCommand.DisconnectWorker(first, session, 15_000));
-        lab.apply(new InstanceCommand.LoseWorker(first, session, 60_000));
+        long session = fixture.machine(first).session();
+        fixture.apply(new InstanceCommand.DisconnectWorker(first, session, 15_000));
+        fixture.apply(new InstanceCommand.LoseWorker(first, session, 60_000));
     }
 
     private void announceRestart() {
@@ -98,13 +99,13 @@ class FencingTest {
     }
 
     private void registerAgain(Map<String, String> attributes) {
-        lab.apply(new InstanceCommand.RegisterWorker(
+        fixture.apply(new InstanceCommand.RegisterWorker(
                 first,
                 true,
-                lab.machine(first).cluster(),
+                fixture.machine(first).cluster(),
                 attributes,
                 List.of(),
-                lab.machine(first).total(),
+                fixture.machine(first).total(),
                 List.of(),
                 null,
                 List.of()));
@@ -124,11 +125,11 @@ class FencingTest {
     void aRestartDelaysTheLossOfUnfencedTasks(String ownTags, String laterTags, long seconds) {
         upgrade(AUTO);
         create(2, 200, tags(ownTags));
-        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags(laterTags));
+        tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags(laterTags));
         announceRestart();
-        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000 - 1))
+        assertThat(Losses.tasks(fixture.globalState(), fixture.machine(first), seconds * 1_000 - 1))
                 .isEmpty();
-        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000))
+        assertThat(Losses.tasks(fixture.globalState(), fixture.machine(first), seconds * 1_000))
                 .hasSize(2);
     }
 
@@ -137,18 +138,20 @@ class FencingTest {
         upgrade(AUTO);
         create(1, 200, Map.of());
         Task unfenced = task();
-        var single = new ServiceKey(Lab.WEB.cluster(), "single");
-        lab.createService(lab.definition("single", Lab.SMALL), 1, _ -> {}, single, tags("fencing=on"));
-        lab.apply(Reconciler.next(lab.state(), lab.state().services().get(single), lab.ids, lab.random));
-        assertThat(lab.whole().aliveOn(first)).hasSize(2);
+        var single = new ServiceKey(CoreFixture.WEB.cluster(), "single");
+        fixture.createService(fixture.definition("single", CoreFixture.SMALL), 1, _ -> {}, single, tags("fencing=on"));
+        fixture.apply(
+                Reconciler.next(fixture.state(), fixture.state().services().get(single), fixture.ids, fixture.random));
+        assertThat(fixture.globalState().aliveOn(first)).hasSize(2);
         announceRestart();
         loseFirst();
-        assertThat(lab.whole().aliveOn(first)).containsExactly(unfenced);
-        assertThat(lab.machine(first).lost()).isFalse();
+        assertThat(fixture.globalState().aliveOn(first)).containsExactly(unfenced);
+        assertThat(fixture.machine(first).lost()).isFalse();
 
-        lab.apply(new InstanceCommand.LoseWorker(first, lab.machine(first).session(), 300_000));
-        assertThat(lab.whole().aliveOn(first)).singleElement().matches(Task::lost);
-        assertThat(lab.machine(first).lost()).isTrue();
+        fixture.apply(
+                new InstanceCommand.LoseWorker(first, fixture.machine(first).session(), 300_000));
+        assertThat(fixture.globalState().aliveOn(first)).singleElement().matches(Task::lost);
+        assertThat(fixture.machine(first).lost()).isTrue();
     }
 
     @ParameterizedTest
@@ -159,18 +162,18 @@ class FencingTest {
         if (registers) {
             registerAgain(LEASES);
         }
-        lab.time.advance(Duration.ofSeconds(seconds));
+        fixture.time.advance(Duration.ofSeconds(seconds));
         loseFirst();
-        assertThat(lab.machine(first).lost()).isEqualTo(lost);
+        assertThat(fixture.machine(first).lost()).isEqualTo(lost);
     }
 
     @Test
     void aClustersTagLimitsARestart() {
         upgrade(AUTO);
-        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags("lost-after=60s"));
+        tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags("lost-after=60s"));
         announceRestart();
         loseFirst();
-        assertThat(lab.machine(first).lost()).isTrue();
+        assertThat(fixture.machine(first).lost()).isTrue();
     }
 
     @Test
@@ -178,7 +181,7 @@ class FencingTest {
         upgrade(AUTO);
         create(1, 200, Map.of());
         announceRestart();
-        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags("fencing=on"));
+        tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags("fencing=on"));
         assertThat(task().loss().leaseRequest()).isPositive();
         loseFirst();
         assertThat(task().lost()).isFalse();
@@ -188,21 +191,23 @@ class FencingTest {
     void belowLevelThreeARestartDelaysNothing() {
         announceRestart();
         loseFirst();
-        assertThat(lab.machine(first).lost()).isTrue();
+        assertThat(fixture.machine(first).lost()).isTrue();
         registerAgain(LEASES);
-        assertThat(lab.machine(first).attributes()).isEqualTo(LEASES);
+        assertThat(fixture.machine(first).attributes()).isEqualTo(LEASES);
     }
 
     @Test
     void aRestartIsOverdueAfterTheUsualDelay() {
         upgrade(AUTO);
-        WorkerId id = lab.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
-        long due = lab.time.nowMillis() + 60_000;
-        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due)).isFalse();
-        lab.apply(new InstanceCommand.DisconnectWorker(id, lab.machine(id).session()));
-        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due - 1_000))
+        WorkerId id = fixture.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+        long due = fixture.time.nowMillis() + 60_000;
+        assertThat(Losses.isRestartOverdue(fixture.globalState(), fixture.machine(id), due))
                 .isFalse();
-        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due + 1_000))
+        fixture.apply(
+                new InstanceCommand.DisconnectWorker(id, fixture.machine(id).session()));
+        assertThat(Losses.isRestartOverdue(fixture.globalState(), fixture.machine(id), due - 1_000))
+                .isFalse();
+        assertThat(Losses.isRestartOverdue(fixture.globalState(), fixture.machine(id), due + 1_000))
                 .isTrue();
     }
 
@@ -229,10 +234,10 @@ class FencingTest {
     void onlyTheListedCasesAreFenced(
             String mode, int count, int maximumPercent, String ownTags, String clusterTags, boolean fenced) {
         upgrade(Map.of("auto", AUTO, "all", ALL, "keep-returned", KEEP_RETURNED).get(mode));
-        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags(clusterTags));
+        tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags(clusterTags));
         create(count, maximumPercent, tags(ownTags));
 
-        assertThat(crew.wanted())
+        assertThat(driver.wanted())
                 .hasSize(count)
                 .allMatch(task -> task.loss().kept() != fenced && task.loss().wantsLease() == fenced);
     }
@@ -240,27 +245,27 @@ class FencingTest {
     @Test
     void tasksThatCanStillBeLostKeepTheirLeasesWhenTheDelayBecomesNever() {
         upgrade(AUTO);
-        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("lost-after=30s"));
+        tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("lost-after=30s"));
         create(2, 200, Map.of());
 
-        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("lost-after=never"));
-        assertThat(crew.wanted()).hasSize(2).noneMatch(task -> task.loss().kept());
+        tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("lost-after=never"));
+        assertThat(driver.wanted()).hasSize(2).noneMatch(task -> task.loss().kept());
 
-        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("fencing=off"));
-        assertThat(crew.wanted()).noneMatch(task -> task.loss().wantsLease());
+        tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("fencing=off"));
+        assertThat(driver.wanted()).noneMatch(task -> task.loss().wantsLease());
     }
 
     @Test
     void aDaemonOnOneWorkerIsNotFenced() {
         upgrade(AUTO);
-        lab.createService(
-                lab.definition("app", Lab.SMALL),
+        fixture.createService(
+                fixture.definition("app", CoreFixture.SMALL),
                 0,
                 spec -> spec.schedulingStrategy("DAEMON")
                         .deploymentConfiguration(
                                 each -> each.minimumHealthyPercent(0).maximumPercent(100)),
-                Lab.WEB);
-        crew.converge();
+                CoreFixture.WEB);
+        driver.converge();
 
         assertThat(task().loss().wantsLease()).isFalse();
     }
@@ -269,18 +274,18 @@ class FencingTest {
     @ValueSource(booleans = {false, true})
     void anUpgradeTakesTheLeasesOfRunningTasksAway(boolean otherRegion) {
         if (otherRegion) {
-            lab = new Lab(5, new AccountRegion("123456789012", "eu-west-1"));
-            crew = new Crew(lab);
-            first = lab.worker(4096, 4096, LEASES);
+            fixture = new CoreFixture(5, new AccountRegion("123456789012", "eu-west-1"));
+            driver = new ServiceDriver(fixture);
+            first = fixture.worker(4096, 4096, LEASES);
         }
         create(2, 200, Map.of());
-        List<TaskId> before = crew.wanted().stream().map(Task::id).toList();
-        assertThat(crew.wanted()).allMatch(task -> task.loss().wantsLease());
+        List<TaskId> before = driver.wanted().stream().map(Task::id).toList();
+        assertThat(driver.wanted()).allMatch(task -> task.loss().wantsLease());
 
         upgrade(AUTO);
-        crew.converge();
+        driver.converge();
 
-        assertThat(crew.wanted())
+        assertThat(driver.wanted())
                 .noneMatch(task -> task.loss().wantsLease())
                 .map(Task::id)
                 .isEqualTo(before);
@@ -298,20 +303,21 @@ class FencingTest {
         assertThat(task().loss()).isEqualTo(new DisconnectPolicy(60_000, false));
 
         scale(2);
-        assertThat(crew.wanted()).noneMatch(task -> task.loss().wantsLease());
+        assertThat(driver.wanted()).noneMatch(task -> task.loss().wantsLease());
     }
 
     @Test
     void aConfirmationOfAnEarlierRequestOrSessionIsRejected() {
         upgrade(AUTO);
         create(1, 200, Map.of());
-        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("fencing=on"));
+        tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("fencing=on"));
         long earlier = task().loss().leaseRequest();
-        tag(Taggable.Kind.SERVICE, Lab.WEB.toString(), tags("fencing=off"));
-        tag(Taggable.Kind.SERVICE, Lab.WEB.toString(), tags("fencing=on"));
+        tag(Taggable.Kind.SERVICE, CoreFixture.WEB.toString(), tags("fencing=off"));
+        tag(Taggable.Kind.SERVICE, CoreFixture.WEB.toString(), tags("fencing=on"));
         assertThat(confirm(earlier)).isInstanceOf(Reply.Refused.class);
 
-        lab.apply(new InstanceCommand.DisconnectWorker(first, lab.machine(first).session()));
+        fixture.apply(new InstanceCommand.DisconnectWorker(
+                first, fixture.machine(first).session()));
         assertThat(confirm(task().loss().leaseRequest())).isInstanceOf(Reply.Refused.class);
         assertThat(task().loss().kept()).isTrue();
     }
@@ -320,14 +326,14 @@ class FencingTest {
     void lostTasksAreReplacedAndStayStoppedWhenTheirWorkerReturns() {
         upgrade(AUTO);
         create(2, 100, Map.of());
-        WorkerId second = lab.worker(4096, 4096, LEASES);
+        WorkerId second = fixture.worker(4096, 4096, LEASES);
 
         loseFirst();
-        crew.converge();
-        lab.connect(first);
+        driver.converge();
+        fixture.connect(first);
 
-        assertThat(crew.wanted()).hasSize(2).allMatch(task -> task.worker().equals(second));
-        assertThat(lab.state().aliveOn(first)).isEmpty();
+        assertThat(driver.wanted()).hasSize(2).allMatch(task -> task.worker().equals(second));
+        assertThat(fixture.state().aliveOn(first)).isEmpty();
     }
 
     @Test
@@ -335,16 +341,16 @@ class FencingTest {
         upgrade(AUTO);
         create(3, 200, Map.of());
         loseFirst();
-        crew.converge();
-        assertThat(crew.wanted()).hasSize(3).allMatch(Task::lost);
+        driver.converge();
+        assertThat(driver.wanted()).hasSize(3).allMatch(Task::lost);
 
         scale(2);
-        assertThat(lab.state().aliveOn(first)).hasSize(2);
-        lab.apply(new TaskCommand.StopTask(task().id(), "UserInitiated", "test"));
-        assertThat(lab.state().aliveOn(first)).hasSize(1);
-        lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
-        assertThat(lab.state().aliveOn(first)).isEmpty();
-        assertThat(lab.service().status()).isEqualTo(Service.LifeStatus.INACTIVE);
-        Audit.check(lab.state());
+        assertThat(fixture.state().aliveOn(first)).hasSize(2);
+        fixture.apply(new TaskCommand.StopTask(task().id(), "UserInitiated", "test"));
+        assertThat(fixture.state().aliveOn(first)).hasSize(1);
+        fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, true));
+        assertThat(fixture.state().aliveOn(first)).isEmpty();
+        assertThat(fixture.service().status()).isEqualTo(Service.LifeStatus.INACTIVE);
+        StateInvariants.check(fixture.state());
     }
 }

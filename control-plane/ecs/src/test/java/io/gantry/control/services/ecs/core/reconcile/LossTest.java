@@ -6,8 +6,8 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -27,101 +27,102 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 class LossTest {
     private static final String LEASES = "gantry.capability.lease";
 
-    private final Lab lab = new Lab(5);
-    private final Crew crew = new Crew(lab);
-    private WorkerId first = lab.worker(4096, 4096, Map.of(LEASES, ""));
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private WorkerId first = fixture.worker(4096, 4096, Map.of(LEASES, ""));
 
     @BeforeEach
     void aServiceOfTwoTasks() {
-        lab.createService(lab.definition("app", Lab.SMALL), 2, 100, 100);
-        crew.converge();
+        fixture.createService(fixture.definition("app", CoreFixture.SMALL), 2, 100, 100);
+        driver.converge();
     }
 
     private Reply goAway(WorkerId worker, long silentMillis) {
-        long session = lab.machine(worker).session();
-        lab.apply(new InstanceCommand.DisconnectWorker(worker, session, 15_000));
-        return lab.apply(new InstanceCommand.LoseWorker(worker, session, silentMillis));
+        long session = fixture.machine(worker).session();
+        fixture.apply(new InstanceCommand.DisconnectWorker(worker, session, 15_000));
+        return fixture.apply(new InstanceCommand.LoseWorker(worker, session, silentMillis));
     }
 
     private List<Task> on(WorkerId worker) {
-        return lab.state().tasksOn(worker).toList();
+        return fixture.state().tasksOn(worker).toList();
     }
 
     @Test
     void lostTasksStopForGoodAndAreReplacedWithinTheirServicesPercentages() {
-        List<Task> before = crew.wanted();
-        WorkerId second = lab.worker(4096, 4096, Map.of(LEASES, ""));
+        List<Task> before = driver.wanted();
+        WorkerId second = fixture.worker(4096, 4096, Map.of(LEASES, ""));
         goAway(first, 60_000);
         assertThat(on(first))
                 .allMatch(task -> task.last() == Status.STOPPED)
                 .extracting(Task::stopCode, Task::stoppedReason)
                 .containsOnly(org.assertj.core.groups.Tuple.tuple(
                         "TerminationNotice", "Host (container instance " + first + ") lost."));
-        assertThat(lab.machine(first).lost()).isTrue();
-        assertThat(lab.machine(first).used().cpuUnits()).isZero();
+        assertThat(fixture.machine(first).lost()).isTrue();
+        assertThat(fixture.machine(first).used().cpuUnits()).isZero();
 
         // maximumPercent is 100: the lost ones are not in the way of their replacements.
-        crew.converge();
+        driver.converge();
         assertThat(on(second)).filteredOn(Task::wanted).hasSize(2);
 
-        lab.connect(first);
-        assertThat(lab.machine(first).lost()).isFalse();
-        before.forEach(task -> lab.observe(task.id(), Status.RUNNING, null));
+        fixture.connect(first);
+        assertThat(fixture.machine(first).lost()).isFalse();
+        before.forEach(task -> fixture.observe(task.id(), Status.RUNNING, null));
         assertThat(on(first)).allMatch(task -> task.last() == Status.STOPPED);
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
     }
 
     @Test
     void aLostWorkerIsKnownAsDeregisteredForThirtyDays() {
-        lab.apply(new Command.RaiseLevel(3));
+        fixture.apply(new Command.RaiseLevel(3));
         goAway(first, 60_000);
-        lab.apply(new InstanceCommand.DeregisterWorker(first, true));
-        lab.pass(Duration.ofDays(29));
-        assertThat(lab.machine(first).status().name()).isEqualTo("INACTIVE");
-        lab.pass(Duration.ofDays(2));
-        assertThat(lab.state().workers().get(first)).isNull();
+        fixture.apply(new InstanceCommand.DeregisterWorker(first, true));
+        fixture.pass(Duration.ofDays(29));
+        assertThat(fixture.machine(first).status().name()).isEqualTo("INACTIVE");
+        fixture.pass(Duration.ofDays(2));
+        assertThat(fixture.state().workers().get(first)).isNull();
     }
 
     @Test
     void nothingIsLostBeforeItsTime() {
         goAway(first, 59_999);
         assertThat(on(first)).allMatch(Task::wanted);
-        assertThat(lab.machine(first).lost()).isFalse();
+        assertThat(fixture.machine(first).lost()).isFalse();
     }
 
     @Test
     void aWorkerThatHasConnectedSinceLosesNothing() {
-        long session = lab.machine(first).session();
-        lab.apply(new InstanceCommand.DisconnectWorker(first, session, 15_000));
-        lab.connect(first);
-        assertThat(lab.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
+        long session = fixture.machine(first).session();
+        fixture.apply(new InstanceCommand.DisconnectWorker(first, session, 15_000));
+        fixture.connect(first);
+        assertThat(fixture.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
                 .isInstanceOf(Reply.Refused.class);
-        lab.apply(new InstanceCommand.DisconnectWorker(first, lab.machine(first).session()));
-        assertThat(lab.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
+        fixture.apply(new InstanceCommand.DisconnectWorker(
+                first, fixture.machine(first).session()));
+        assertThat(fixture.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
                 .isInstanceOf(Reply.Refused.class);
         assertThat(on(first)).allMatch(Task::wanted);
     }
 
     @Test
     void aConnectedWorkerLosesNothing() {
-        long session = lab.machine(first).session();
-        assertThat(lab.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
+        long session = fixture.machine(first).session();
+        assertThat(fixture.apply(new InstanceCommand.LoseWorker(first, session, 100_000)))
                 .isInstanceOf(Reply.Refused.class);
     }
 
     @Test
     void tasksOfWorkersWithoutLeasesAreLeftAlone() {
-        WorkerId amazons = lab.worker(4096, 4096, Map.of());
-        lab.apply(new InstanceCommand.SetWorkerStatus(
+        WorkerId amazons = fixture.worker(4096, 4096, Map.of());
+        fixture.apply(new InstanceCommand.SetWorkerStatus(
                 List.of(first), io.gantry.control.services.ecs.core.state.Worker.Status.DRAINING));
-        lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
-                lab.service().version(),
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
+                fixture.service().version(),
                 Service.builder().serviceName("web").build(),
                 2,
-                lab.service().primary().taskDefinition(),
+                fixture.service().primary().taskDefinition(),
                 0));
-        crew.converge();
+        driver.converge();
         assertThat(on(amazons)).filteredOn(Task::wanted).hasSize(2).allMatch(t -> t.loss() == null);
         goAway(amazons, 3_600_000);
         assertThat(on(amazons)).filteredOn(Task::wanted).hasSize(2);
@@ -129,37 +130,39 @@ class LossTest {
 
     @Test
     void standaloneTasksAreLeftAlone() {
-        var alone = lab.started(lab.apply(lab.run(lab.definition("once", Lab.SMALL), first, null)));
+        var alone =
+                fixture.started(fixture.apply(fixture.run(fixture.definition("once", CoreFixture.SMALL), first, null)));
         goAway(first, 60_000);
-        assertThat(lab.task(alone).wanted()).isTrue();
-        assertThat(lab.task(alone).alive()).isTrue();
+        assertThat(fixture.task(alone).wanted()).isTrue();
+        assertThat(fixture.task(alone).alive()).isTrue();
     }
 
     @Test
     void tasksThatMayBeKeptGoOnUnlessOthersRunInTheirPlace() {
-        lab.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 60_000, true)));
-        lab.updateService(lab.definition("app", Lab.SMALL), 2, true);
-        lab.apply(new TaskCommand.StopTask(crew.wanted().getFirst().id(), "UserInitiated", "x"));
-        crew.converge();
-        crew.wanted().forEach(task -> lab.apply(new TaskCommand.StopTask(task.id(), "UserInitiated", "x")));
-        crew.converge();
-        List<Task> kept = crew.wanted();
+        fixture.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 60_000, true)));
+        fixture.updateService(fixture.definition("app", CoreFixture.SMALL), 2, true);
+        fixture.apply(new TaskCommand.StopTask(driver.wanted().getFirst().id(), "UserInitiated", "x"));
+        driver.converge();
+        driver.wanted().forEach(task -> fixture.apply(new TaskCommand.StopTask(task.id(), "UserInitiated", "x")));
+        driver.converge();
+        List<Task> kept = driver.wanted();
         assertThat(kept)
                 .hasSize(2)
                 .allMatch(task -> task.loss() != null && task.loss().kept());
         goAway(first, 60_000);
         assertThat(on(first)).filteredOn(Task::lost).hasSize(2);
-        assertThat(ServiceTasks.of(lab.state(), lab.service()).healthy()).isZero();
+        assertThat(ServiceTasks.of(fixture.state(), fixture.service()).healthy())
+                .isZero();
 
         // Room for one replacement only: the other task goes on when its worker is back.
-        WorkerId small = lab.worker(256, 128, Map.of(LEASES, ""));
-        crew.reconcile();
+        WorkerId small = fixture.worker(256, 128, Map.of(LEASES, ""));
+        driver.reconcile();
         assertThat(on(small)).hasSize(1);
         assertThat(on(first)).filteredOn(Task::lost).hasSize(1);
-        lab.connect(first);
+        fixture.connect(first);
         assertThat(on(first)).filteredOn(Task::lost).isEmpty();
         assertThat(on(first)).filteredOn(Task::wanted).hasSize(1);
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
     }
 
     @Test
@@ -189,11 +192,12 @@ class LossTest {
                 .clusterName("slow")
                 .tags(Tag.builder().key(DisconnectPolicy.TAG).value("5m").build())
                 .build();
-        lab.apply(new ClusterCommand.CreateCluster(cluster));
-        assertThat(DisconnectPolicy.afterMillis(lab.state(), "slow")).isEqualTo(300_000);
-        assertThat(DisconnectPolicy.afterMillis(lab.state(), Lab.CLUSTER)).isEqualTo(60_000);
-        var service = lab.service();
-        assertThat(DisconnectPolicy.of(lab.state(), service)).isEqualTo(new DisconnectPolicy(60_000, false));
+        fixture.apply(new ClusterCommand.CreateCluster(cluster));
+        assertThat(DisconnectPolicy.afterMillis(fixture.state(), "slow")).isEqualTo(300_000);
+        assertThat(DisconnectPolicy.afterMillis(fixture.state(), CoreFixture.CLUSTER))
+                .isEqualTo(60_000);
+        var service = fixture.service();
+        assertThat(DisconnectPolicy.of(fixture.state(), service)).isEqualTo(new DisconnectPolicy(60_000, false));
         var never = new io.gantry.control.services.ecs.core.state.Service(
                 service.key(),
                 service.goal(),
@@ -201,6 +205,6 @@ class LossTest {
                 List.of(Tag.builder().key(DisconnectPolicy.TAG).value("never").build()),
                 0,
                 1);
-        assertThat(DisconnectPolicy.of(lab.state(), never)).isNull();
+        assertThat(DisconnectPolicy.of(fixture.state(), never)).isNull();
     }
 }

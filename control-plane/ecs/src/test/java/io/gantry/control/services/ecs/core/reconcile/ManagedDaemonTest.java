@@ -10,7 +10,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DaemonCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -32,44 +32,44 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Tests where managed daemons run, and which tasks wait for them. */
 class ManagedDaemonTest {
-    private final Lab lab = new Lab(7);
-    private final DaemonCrew crew = new DaemonCrew(lab);
+    private final CoreFixture fixture = new CoreFixture(7);
+    private final DaemonDriver driver = new DaemonDriver(fixture);
 
     private Worker.Status status(WorkerId worker) {
-        return lab.machine(worker).status();
+        return fixture.machine(worker).status();
     }
 
     private void seconds(int seconds) {
-        lab.pass(Duration.ofSeconds(seconds));
+        fixture.pass(Duration.ofSeconds(seconds));
     }
 
     @Test
     void eachMachineOfItsProvidersGetsOneTask() {
-        WorkerId a = crew.worker();
-        WorkerId b = crew.worker();
-        crew.worker("other");
-        crew.create(crew.definition());
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.PENDING);
-        crew.plan();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.IN_PROGRESS);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a, b);
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.deployment().times().finished()).isPositive();
-        assertThat(crew.mostDraining())
+        WorkerId a = driver.worker();
+        WorkerId b = driver.worker();
+        driver.worker("other");
+        driver.create(driver.definition());
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.PENDING);
+        driver.plan();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.IN_PROGRESS);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a, b);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.deployment().times().finished()).isPositive();
+        assertThat(driver.maxDraining())
                 .as("nothing has to leave for a first task")
                 .isZero();
     }
 
     @Test
     void itsTasksSayWhoseTheyAre() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        Task task = crew.on(a);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        Task task = driver.on(a);
         assertThat(task.group()).isEqualTo("daemon:agent");
         assertThat(task.launchType()).isEqualTo("EC2");
-        assertThat(task.provision().provider()).isEqualTo(DaemonCrew.POOL);
+        assertThat(task.provision().provider()).isEqualTo(DaemonDriver.POOL);
         assertThat(task.tags())
                 .extracting(Tag::key)
                 .containsExactly("aws:ecs:clusterName", "aws:ecs:daemonName", "team");
@@ -77,456 +77,466 @@ class ManagedDaemonTest {
 
     @Test
     void withoutMachinesADeploymentIsDoneAtOnce() {
-        crew.create(crew.definition());
-        crew.plan();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.create(driver.definition());
+        driver.plan();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void aMachineThatJoinsTakesOthersOnlyOnceItsDaemonRuns() {
-        crew.create(crew.definition());
-        crew.converge();
-        WorkerId a = crew.worker();
-        assertThat(crew.other(a)).as("before the daemon is placed").isNull();
-        crew.plan();
-        assertThat(crew.places()).containsExactly(a);
-        assertThat(crew.other(a)).as("before the daemon runs").isNull();
-        lab.observe(crew.on(a).id(), Status.RUNNING, null);
-        assertThat(crew.other(a)).isNotNull();
+        driver.create(driver.definition());
+        driver.converge();
+        WorkerId a = driver.worker();
+        assertThat(driver.startOtherTask(a)).as("before the daemon is placed").isNull();
+        driver.plan();
+        assertThat(driver.places()).containsExactly(a);
+        assertThat(driver.startOtherTask(a)).as("before the daemon runs").isNull();
+        fixture.observe(driver.on(a).id(), Status.RUNNING, null);
+        assertThat(driver.startOtherTask(a)).isNotNull();
     }
 
     @Test
     void servicesAndTheirDaemonsWaitForItToo() {
-        crew.create(crew.definition());
-        lab.createService(lab.definition("web", Lab.SMALL), 1, 0, 100);
-        WorkerId a = crew.worker();
-        crew.plan();
-        assertThat(lab.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent");
-        crew.converge();
-        assertThat(lab.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent", "service:web");
+        driver.create(driver.definition());
+        fixture.createService(fixture.definition("web", CoreFixture.SMALL), 1, 0, 100);
+        WorkerId a = driver.worker();
+        driver.plan();
+        assertThat(fixture.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent");
+        driver.converge();
+        assertThat(fixture.state().aliveOn(a).map(Task::group)).containsExactly("daemon:agent", "service:web");
     }
 
     @Test
     void onAMachineThatUsersDrainItStopsLast() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        TaskId job = Check.present(crew.other(a), a);
-        crew.converge();
-        crew.set(a, Worker.Status.DRAINING);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a);
-        lab.observe(job, Status.STOPPED, 0);
-        crew.converge();
-        assertThat(crew.places()).isEmpty();
-        crew.set(a, Worker.Status.ACTIVE);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        TaskId job = Check.present(driver.startOtherTask(a), a);
+        driver.converge();
+        driver.set(a, Worker.Status.DRAINING);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a);
+        fixture.observe(job, Status.STOPPED, 0);
+        driver.converge();
+        assertThat(driver.places()).isEmpty();
+        driver.set(a, Worker.Status.ACTIVE);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a);
     }
 
     @Test
     void aMachineThatLeavesIsForgotten() {
-        WorkerId a = crew.worker();
-        WorkerId b = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        lab.apply(new InstanceCommand.DeregisterWorker(a, true));
-        crew.converge();
-        assertThat(crew.places()).containsExactly(b);
-        assertThat(lab.state().managed().instanceStates().size()).isZero();
+        WorkerId a = driver.worker();
+        WorkerId b = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        fixture.apply(new InstanceCommand.DeregisterWorker(a, true));
+        driver.converge();
+        assertThat(driver.places()).containsExactly(b);
+        assertThat(fixture.state().managed().instanceStates().size()).isZero();
     }
 
     @Test
     void anUpdateDrainsAndReplacesInBatches() {
         var workers = new ArrayList<WorkerId>();
         for (int i = 0; i < 8; i++) {
-            workers.add(crew.worker());
+            workers.add(driver.worker());
         }
-        crew.create(crew.definition());
-        crew.converge();
-        long first = crew.daemon().target();
-        crew.update(crew.definition());
-        assertThat(crew.deployment().sources()).containsExactly(first);
-        crew.plan();
-        assertThat(crew.draining()).as("a quarter").hasSize(2);
-        crew.converge();
-        assertThat(crew.mostDraining()).isEqualTo(2);
-        assertThat(crew.draining()).isEmpty();
-        assertThat(crew.tasks())
+        driver.create(driver.definition());
+        driver.converge();
+        long first = driver.daemon().target();
+        driver.update(driver.definition());
+        assertThat(driver.deployment().sources()).containsExactly(first);
+        driver.plan();
+        assertThat(driver.draining()).as("a quarter").hasSize(2);
+        driver.converge();
+        assertThat(driver.maxDraining()).isEqualTo(2);
+        assertThat(driver.draining()).isEmpty();
+        assertThat(driver.tasks())
                 .hasSize(8)
-                .allMatch(task -> task.deployment() == crew.daemon().target());
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.places())
+                .allMatch(task -> task.deployment() == driver.daemon().target());
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.places())
                 .containsExactlyElementsOf(workers.stream().sorted().toList());
     }
 
     @Test
     void oneMachineDrainsHoweverSmallTheShare() {
-        crew.worker();
-        crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        crew.update(DaemonCrew.spec(crew.definition(), c -> c.drainPercent(0.0)));
-        crew.converge();
-        assertThat(crew.mostDraining()).isEqualTo(1);
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.worker();
+        driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        driver.update(DaemonDriver.spec(driver.definition(), c -> c.drainPercent(0.0)));
+        driver.converge();
+        assertThat(driver.maxDraining()).isEqualTo(1);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void tasksOfServicesLeaveBeforeTheDaemonIsReplaced() {
-        WorkerId a = crew.worker();
-        WorkerId b = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-        lab.createService(web, 2, 100, 200);
-        crew.converge();
-        crew.update(crew.definition());
+        WorkerId a = driver.worker();
+        WorkerId b = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+        fixture.createService(web, 2, 100, 200);
+        driver.converge();
+        driver.update(driver.definition());
         for (int i = 0; i < 200; i++) {
             for (WorkerId worker : List.of(a, b)) {
-                boolean old = crew.tasks().stream()
+                boolean old = driver.tasks().stream()
                         .anyMatch(task -> task.worker().equals(worker)
-                                && task.deployment() == crew.daemon().target()
+                                && task.deployment() == driver.daemon().target()
                                 && task.last() == Status.PENDING);
                 assertThat(old && hasWeb(worker)).isFalse();
             }
-            crew.round(Duration.ofSeconds(1));
+            driver.round(Duration.ofSeconds(1));
         }
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(lab.service().primary().running()).isEqualTo(2);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(fixture.service().primary().running()).isEqualTo(2);
     }
 
     private boolean hasWeb(WorkerId worker) {
-        return lab.state().aliveOn(worker).anyMatch(task -> Lab.WEB.equals(task.service()) && task.wanted());
+        return fixture.state()
+                .aliveOn(worker)
+                .anyMatch(task -> CoreFixture.WEB.equals(task.service()) && task.wanted());
     }
 
     @Test
     void tasksThatCannotLeaveHoldUpAnUpdateForAMinuteOnly() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        lab.createService(lab.definition("web", Lab.SMALL), 1, 100, 200);
-        crew.converge();
-        TaskId before = crew.on(a).id();
-        crew.update(crew.definition());
-        crew.plan();
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        fixture.createService(fixture.definition("web", CoreFixture.SMALL), 1, 100, 200);
+        driver.converge();
+        TaskId before = driver.on(a).id();
+        driver.update(driver.definition());
+        driver.plan();
         seconds(59);
-        crew.plan();
-        assertThat(crew.on(a).id()).isEqualTo(before);
+        driver.plan();
+        assertThat(driver.on(a).id()).isEqualTo(before);
         seconds(2);
-        crew.converge();
-        assertThat(crew.on(a).id()).isNotEqualTo(before);
+        driver.converge();
+        assertThat(driver.on(a).id()).isNotEqualTo(before);
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
         assertThat(hasWeb(a)).as("it stayed").isTrue();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void eachStepIsWatchedForTheBakeTime() {
-        crew.worker();
-        crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        var spec = DaemonCrew.spec(crew.definition(), c -> c.drainPercent(50.0).bakeTimeInMinutes(10));
-        crew.update(spec);
+        driver.worker();
+        driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        var spec =
+                DaemonDriver.spec(driver.definition(), c -> c.drainPercent(50.0).bakeTimeInMinutes(10));
+        driver.update(spec);
         for (int i = 0; i < 12; i++) {
-            crew.round(Duration.ofSeconds(5));
+            driver.round(Duration.ofSeconds(5));
         }
         assertThat(updated()).as("the first step").isEqualTo(1);
-        assertThat(crew.draining()).isEmpty();
+        assertThat(driver.draining()).isEmpty();
         seconds(9 * 60);
-        crew.plan();
-        assertThat(crew.draining()).isEmpty();
+        driver.plan();
+        assertThat(driver.draining()).isEmpty();
         seconds(60);
-        crew.plan();
-        assertThat(crew.draining()).hasSize(1);
+        driver.plan();
+        assertThat(driver.draining()).hasSize(1);
         for (int i = 0; i < 12; i++) {
-            crew.round(Duration.ofSeconds(5));
+            driver.round(Duration.ofSeconds(5));
         }
         assertThat(updated()).isEqualTo(2);
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.IN_PROGRESS);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.IN_PROGRESS);
         seconds(10 * 60);
-        crew.converge();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.converge();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 
     private long updated() {
-        return crew.tasks().stream()
-                .filter(task -> task.deployment() == crew.daemon().target())
+        return driver.tasks().stream()
+                .filter(task -> task.deployment() == driver.daemon().target())
                 .count();
     }
 
     @Test
     void aBadRevisionIsRolledBack() {
         for (int i = 0; i < 8; i++) {
-            crew.worker();
+            driver.worker();
         }
-        crew.create(crew.definition());
-        crew.converge();
-        long good = crew.daemon().target();
-        TaskDefinitionKey bad = crew.definition();
-        crew.breaks(bad);
-        crew.update(bad);
-        crew.converge();
-        ManagedDeployment deployment = crew.deployment();
+        driver.create(driver.definition());
+        driver.converge();
+        long good = driver.daemon().target();
+        TaskDefinitionKey bad = driver.definition();
+        driver.breakDefinition(bad);
+        driver.update(bad);
+        driver.converge();
+        ManagedDeployment deployment = driver.deployment();
         assertThat(deployment.status()).isEqualTo(ManagedDeployment.Status.ROLLBACK_SUCCESSFUL);
         assertThat(deployment.breaker().failures())
                 .isEqualTo(deployment.breaker().threshold());
         assertThat(deployment.breaker().triggered()).isTrue();
         assertThat(deployment.rollback()).matches(way -> way != null && way.revision() == good);
-        assertThat(crew.daemon().target()).isEqualTo(good);
-        assertThat(crew.tasks()).hasSize(8).allMatch(task -> task.deployment() == good);
-        assertThat(crew.draining()).isEmpty();
-        assertThat(crew.mostDraining()).as("the others were left alone").isEqualTo(2);
+        assertThat(driver.daemon().target()).isEqualTo(good);
+        assertThat(driver.tasks()).hasSize(8).allMatch(task -> task.deployment() == good);
+        assertThat(driver.draining()).isEmpty();
+        assertThat(driver.maxDraining()).as("the others were left alone").isEqualTo(2);
     }
 
     @Test
     void aRollbackThatFailsTooIsGivenUpButTriedOn() {
-        crew.worker();
-        TaskDefinitionKey good = crew.definition();
-        crew.create(good);
-        crew.converge();
-        TaskDefinitionKey bad = crew.definition();
-        crew.breaks(bad);
-        crew.breaks(good);
-        crew.update(bad);
+        driver.worker();
+        TaskDefinitionKey good = driver.definition();
+        driver.create(good);
+        driver.converge();
+        TaskDefinitionKey bad = driver.definition();
+        driver.breakDefinition(bad);
+        driver.breakDefinition(good);
+        driver.update(bad);
         for (int i = 0; i < 100; i++) {
-            crew.round(Duration.ofSeconds(5));
+            driver.round(Duration.ofSeconds(5));
         }
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.ROLLBACK_FAILED);
-        assertThat(crew.draining()).as("nothing else runs without its daemon").hasSize(1);
-        crew.mends(good);
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.ROLLBACK_FAILED);
+        assertThat(driver.draining()).as("nothing else runs without its daemon").hasSize(1);
+        driver.heal(good);
         seconds(900);
-        crew.converge();
-        assertThat(crew.tasks()).hasSize(1);
-        assertThat(crew.draining()).isEmpty();
+        driver.converge();
+        assertThat(driver.tasks()).hasSize(1);
+        assertThat(driver.draining()).isEmpty();
     }
 
     @Test
     void aFirstRevisionThatFailsStopsAndBlocksNobody() {
-        WorkerId a = crew.worker();
-        TaskDefinitionKey bad = crew.definition();
-        crew.breaks(bad);
-        crew.create(bad);
-        crew.converge();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.STOPPED);
-        assertThat(crew.deployment().times().stopped()).isPositive();
-        assertThat(crew.daemon().stalled()).isTrue();
-        assertThat(crew.other(a)).isNotNull();
-        crew.update(crew.definition());
-        crew.converge();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.places()).containsExactly(a);
+        WorkerId a = driver.worker();
+        TaskDefinitionKey bad = driver.definition();
+        driver.breakDefinition(bad);
+        driver.create(bad);
+        driver.converge();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.STOPPED);
+        assertThat(driver.deployment().times().stopped()).isPositive();
+        assertThat(driver.daemon().stalled()).isTrue();
+        assertThat(driver.startOtherTask(a)).isNotNull();
+        driver.update(driver.definition());
+        driver.converge();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.places()).containsExactly(a);
     }
 
     @Test
     void aMachineDrainsWhenItsDaemonStopsAndIsUsedAgainOnceItRuns() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        TaskId before = crew.on(a).id();
-        lab.observe(before, Status.STOPPED, 1);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        TaskId before = driver.on(a).id();
+        fixture.observe(before, Status.STOPPED, 1);
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
-        assertThat(crew.other(a)).isNull();
+        assertThat(driver.startOtherTask(a)).isNull();
         seconds(1);
-        crew.plan();
-        assertThat(crew.on(a).id()).isNotEqualTo(before);
-        lab.observe(crew.on(a).id(), Status.RUNNING, null);
-        crew.plan();
+        driver.plan();
+        assertThat(driver.on(a).id()).isNotEqualTo(before);
+        fixture.observe(driver.on(a).id(), Status.RUNNING, null);
+        driver.plan();
         assertThat(status(a)).as("it has not proved itself yet").isEqualTo(Worker.Status.DRAINING);
         seconds(11);
-        crew.plan();
+        driver.plan();
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
-        assertThat(lab.state().managed().instanceStates().size()).isZero();
+        assertThat(fixture.state().managed().instanceStates().size()).isZero();
     }
 
     @Test
     void aDaemonThatKeepsFailingIsStartedMoreAndMoreRarely() {
-        TaskDefinitionKey definition = crew.definition();
-        crew.create(definition);
-        crew.converge();
-        crew.worker();
-        crew.breaks(definition);
+        TaskDefinitionKey definition = driver.definition();
+        driver.create(definition);
+        driver.converge();
+        driver.worker();
+        driver.breakDefinition(definition);
         for (int i = 0; i < 600; i++) {
-            crew.round(Duration.ofSeconds(1));
+            driver.round(Duration.ofSeconds(1));
         }
-        long tries = lab.state().tasksOf(DaemonCrew.AGENT).count();
+        long tries = fixture.state().tasksOf(DaemonDriver.AGENT).count();
         assertThat(tries).isBetween(5L, 10L);
     }
 
     @Test
     void whoeverDrainsAMachineByHandHasTheLastWord() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        crew.update(crew.definition());
-        crew.plan();
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        driver.update(driver.definition());
+        driver.plan();
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
-        crew.set(a, Worker.Status.DRAINING);
-        crew.converge();
+        driver.set(a, Worker.Status.DRAINING);
+        driver.converge();
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
-        assertThat(crew.places()).isEmpty();
+        assertThat(driver.places()).isEmpty();
     }
 
     @Test
     void aMachineWithoutRoomIsDrainedForIt() {
-        WorkerId a = crew.worker();
-        TaskId job = Check.present(crew.other(a), a);
+        WorkerId a = driver.worker();
+        TaskId job = Check.present(driver.startOtherTask(a), a);
         var big = new Footprint(new Resources(900, 128), List.of(HostPort.tcp(99)), List.of());
-        crew.create(crew.definition(big, null));
+        driver.create(driver.definition(big, null));
         for (int i = 0; i < 5; i++) {
-            crew.round(Duration.ofSeconds(5));
+            driver.round(Duration.ofSeconds(5));
         }
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
-        assertThat(crew.deployment().reason()).contains(a.toString(), "insufficient CPU");
-        lab.observe(job, Status.STOPPED, 0);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a);
+        assertThat(driver.deployment().reason()).contains(a.toString(), "insufficient CPU");
+        fixture.observe(job, Status.STOPPED, 0);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a);
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.deployment().reason()).isNull();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.deployment().reason()).isNull();
     }
 
     @Test
     void twoDaemonsOfAMachineKeepItDrainingUntilBothAreInOrder() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        var second = ServiceKey.ofDaemon(Lab.CLUSTER, "second");
-        lab.apply(new DaemonCommand.CreateDaemon(
-                second, DaemonCrew.spec(crew.definition(), _ -> {}), List.of(), lab.ids.deployment(), null, ""));
-        crew.converge();
-        assertThat(lab.state().aliveOn(a).count()).isEqualTo(2);
-        lab.state().aliveOn(a).map(Task::id).toList().forEach(this::crash);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        var second = ServiceKey.ofDaemon(CoreFixture.CLUSTER, "second");
+        fixture.apply(new DaemonCommand.CreateDaemon(
+                second,
+                DaemonDriver.spec(driver.definition(), _ -> {}),
+                List.of(),
+                fixture.ids.deployment(),
+                null,
+                ""));
+        driver.converge();
+        assertThat(fixture.state().aliveOn(a).count()).isEqualTo(2);
+        fixture.state().aliveOn(a).map(Task::id).toList().forEach(this::crash);
         seconds(1);
-        crew.plan();
-        lab.observe(crew.on(a).id(), Status.RUNNING, null);
+        driver.plan();
+        fixture.observe(driver.on(a).id(), Status.RUNNING, null);
         seconds(11);
-        crew.plan();
+        driver.plan();
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
-        crew.converge();
+        driver.converge();
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
     }
 
     private void crash(TaskId task) {
-        lab.observe(task, Status.STOPPED, 1);
+        fixture.observe(task, Status.STOPPED, 1);
     }
 
     @Test
     void anUpdateSupersedesADeploymentThatIsUnderWay() {
-        crew.worker();
-        crew.create(crew.definition());
-        crew.plan();
-        String first = crew.daemon().latest();
-        crew.update(crew.definition());
-        assertThat(crew.deployment(first).status()).isEqualTo(ManagedDeployment.Status.STOPPED);
-        assertThat(crew.deployment(first).reason()).contains("superseded");
-        crew.converge();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.worker();
+        driver.create(driver.definition());
+        driver.plan();
+        String first = driver.daemon().latest();
+        driver.update(driver.definition());
+        assertThat(driver.deployment(first).status()).isEqualTo(ManagedDeployment.Status.STOPPED);
+        assertThat(driver.deployment(first).reason()).contains("superseded");
+        driver.converge();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 
     @Test
     void aProviderThatIsLeftOutLosesItsTasks() {
-        WorkerId a = crew.worker();
-        WorkerId b = crew.worker("other");
-        TaskDefinitionKey definition = crew.definition();
+        WorkerId a = driver.worker();
+        WorkerId b = driver.worker("other");
+        TaskDefinitionKey definition = driver.definition();
         var both = new DaemonCommand.DaemonSpec(
                 definition,
-                List.of(DaemonCrew.POOL, "other"),
+                List.of(DaemonDriver.POOL, "other"),
                 false,
                 false,
                 false,
-                DaemonCrew.spec(definition, _ -> {}).configuration());
-        crew.create(both);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a, b);
-        crew.update(definition);
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a);
-        assertThat(lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("other"), List.of())))
+                DaemonDriver.spec(definition, _ -> {}).configuration());
+        driver.create(both);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a, b);
+        driver.update(definition);
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a);
+        assertThat(fixture.apply(
+                        new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("other"), List.of())))
                 .matches(reply -> reply instanceof Reply.Refused refused && refused.cause() == Cause.RESOURCE_IN_USE);
     }
 
     @Test
     void aDaemonThatIsDeletedGoesWithItsLastTask() {
-        crew.worker();
-        crew.worker();
-        TaskDefinitionKey definition = crew.definition();
-        crew.create(definition);
-        crew.converge();
-        assertThat(lab.apply(new ClusterCommand.DeleteCluster(Lab.CLUSTER))).isInstanceOf(Reply.Refused.class);
-        crew.delete();
-        String last = crew.daemon().latest();
-        assertThat(crew.daemon().active()).isFalse();
-        assertThat(crew.tasks()).isEmpty();
-        assertThat(crew.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_ACTIVE);
-        crew.converge();
-        assertThat(lab.state().managed().daemons().size()).isZero();
-        assertThat(crew.deployment(last).status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_FOUND);
+        driver.worker();
+        driver.worker();
+        TaskDefinitionKey definition = driver.definition();
+        driver.create(definition);
+        driver.converge();
+        assertThat(fixture.apply(new ClusterCommand.DeleteCluster(CoreFixture.CLUSTER)))
+                .isInstanceOf(Reply.Refused.class);
+        driver.delete();
+        String last = driver.daemon().latest();
+        assertThat(driver.daemon().active()).isFalse();
+        assertThat(driver.tasks()).isEmpty();
+        assertThat(driver.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_ACTIVE);
+        driver.converge();
+        assertThat(fixture.state().managed().daemons().size()).isZero();
+        assertThat(driver.deployment(last).status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.delete()).matches(reply -> ((Reply.Refused) reply).cause() == Cause.DAEMON_NOT_FOUND);
     }
 
     @Test
     void aDefinitionInUseIsDeletedWhenNoDaemonHasItAnyMore() {
-        TaskDefinitionKey first = crew.definition();
-        crew.create(first);
-        crew.converge();
-        lab.apply(new DaemonCommand.DeleteDaemonTaskDefinition(first));
+        TaskDefinitionKey first = driver.definition();
+        driver.create(first);
+        driver.converge();
+        fixture.apply(new DaemonCommand.DeleteDaemonTaskDefinition(first));
         assertThat(statusOf(first)).isEqualTo("DELETE_IN_PROGRESS");
-        assertThat(crew.update(first)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.TASK_DEFINITION);
-        crew.update(crew.definition());
+        assertThat(driver.update(first)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.TASK_DEFINITION);
+        driver.update(driver.definition());
         assertThat(statusOf(first)).as("it may have to go back").isEqualTo("DELETE_IN_PROGRESS");
-        crew.converge();
+        driver.converge();
         assertThat(statusOf(first)).isEqualTo("DELETED");
-        TaskDefinitionKey unused = crew.definition();
-        lab.apply(new DaemonCommand.DeleteDaemonTaskDefinition(unused));
+        TaskDefinitionKey unused = driver.definition();
+        fixture.apply(new DaemonCommand.DeleteDaemonTaskDefinition(unused));
         assertThat(statusOf(unused)).isEqualTo("DELETED");
-        assertThat(crew.definition().revision()).as("never given out again").isEqualTo(4);
+        assertThat(driver.definition().revision()).as("never given out again").isEqualTo(4);
     }
 
     private String statusOf(TaskDefinitionKey key) {
-        return Check.present(lab.state().managed().definitions().get(key), key)
+        return Check.present(fixture.state().managed().definitions().get(key), key)
                 .definition()
                 .statusAsString();
     }
 
     @Test
     void theFirstDigestPinsTheImagesOfARevision() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.plan();
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.plan();
         String digest = "sha256:" + "1".repeat(64);
         var seen = new ContainerSeen("main", Status.RUNNING, null, null, "id", digest, null, null);
-        lab.report(crew.on(a).id(), Status.RUNNING, null, seen);
-        assertThat(crew.revision().imageDigests()).containsEntry("main", digest);
-        assertThat(lab.state().imageDigests(crew.on(a))).containsEntry("main", digest);
-        crew.update(crew.definition());
-        assertThat(crew.revision().imageDigests()).isEmpty();
+        fixture.report(driver.on(a).id(), Status.RUNNING, null, seen);
+        assertThat(driver.revision().imageDigests()).containsEntry("main", digest);
+        assertThat(fixture.state().imageDigests(driver.on(a))).containsEntry("main", digest);
+        driver.update(driver.definition());
+        assertThat(driver.revision().imageDigests()).isEmpty();
     }
 
     @Test
     void anUnhealthyTaskIsReplacedAndItsMachineDrained() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition(
-                Lab.SMALL, HealthCheck.builder().command("CMD", "true").build()));
-        crew.plan();
-        TaskId first = crew.on(a).id();
-        lab.observe(first, Status.RUNNING, null);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition(
+                CoreFixture.SMALL, HealthCheck.builder().command("CMD", "true").build()));
+        driver.plan();
+        TaskId first = driver.on(a).id();
+        fixture.observe(first, Status.RUNNING, null);
         health(first, Task.Health.HEALTHY);
-        crew.plan();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.plan();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
         seconds(100);
         health(first, Task.Health.UNHEALTHY);
-        crew.plan();
-        assertThat(lab.task(first).wanted()).isFalse();
-        lab.observe(first, Status.STOPPED, 143);
+        driver.plan();
+        assertThat(fixture.task(first).wanted()).isFalse();
+        fixture.observe(first, Status.STOPPED, 143);
         assertThat(status(a)).isEqualTo(Worker.Status.DRAINING);
         seconds(2);
-        crew.plan();
-        assertThat(crew.on(a).id()).isNotEqualTo(first);
+        driver.plan();
+        assertThat(driver.on(a).id()).isNotEqualTo(first);
     }
 
     private void health(TaskId task, Task.Health health) {
-        lab.report(
+        fixture.report(
                 task,
                 Status.RUNNING,
                 null,
@@ -535,52 +545,53 @@ class ManagedDaemonTest {
 
     @Test
     void aMachineThatCannotBeHeardOfHoldsUpNobody() {
-        WorkerId a = crew.worker();
-        WorkerId b = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        lab.apply(new InstanceCommand.DisconnectWorker(a, lab.machine(a).session()));
-        crew.update(crew.definition());
-        crew.converge();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
-        assertThat(crew.on(b).deployment()).isEqualTo(crew.daemon().target());
-        lab.connect(a);
-        crew.converge();
-        assertThat(crew.on(a).deployment()).isEqualTo(crew.daemon().target());
-        assertThat(crew.draining()).isEmpty();
+        WorkerId a = driver.worker();
+        WorkerId b = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        fixture.apply(new InstanceCommand.DisconnectWorker(a, fixture.machine(a).session()));
+        driver.update(driver.definition());
+        driver.converge();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        assertThat(driver.on(b).deployment()).isEqualTo(driver.daemon().target());
+        fixture.connect(a);
+        driver.converge();
+        assertThat(driver.on(a).deployment()).isEqualTo(driver.daemon().target());
+        assertThat(driver.draining()).isEmpty();
     }
 
     @Test
     void aTaskThatUsersStopComesBackAndIsNoFailure() {
-        WorkerId a = crew.worker();
-        crew.create(crew.definition());
-        crew.converge();
-        lab.apply(new TaskCommand.StopTask(crew.on(a).id(), "UserInitiated", "why not"));
-        crew.converge();
-        assertThat(crew.places()).containsExactly(a);
+        WorkerId a = driver.worker();
+        driver.create(driver.definition());
+        driver.converge();
+        fixture.apply(new TaskCommand.StopTask(driver.on(a).id(), "UserInitiated", "why not"));
+        driver.converge();
+        assertThat(driver.places()).containsExactly(a);
         assertThat(status(a)).isEqualTo(Worker.Status.ACTIVE);
     }
 
     @Test
     void aStepThatWasProposedFromAnEarlierStateIsRefused() {
-        crew.worker();
-        crew.create(crew.definition());
-        Command step = Check.present(ManagedPlan.next(lab.state(), crew.daemon(), lab.ids), "a step");
-        lab.apply(step);
-        assertThat(lab.apply(step)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.STALE);
-        assertThat(crew.tasks()).hasSize(1);
+        driver.worker();
+        driver.create(driver.definition());
+        Command step = Check.present(ManagedPlan.next(fixture.state(), driver.daemon(), fixture.ids), "a step");
+        fixture.apply(step);
+        assertThat(fixture.apply(step)).matches(reply -> ((Reply.Refused) reply).cause() == Cause.STALE);
+        assertThat(driver.tasks()).hasSize(1);
     }
 
     @Test
     void oldDeploymentsAndRevisionsAreForgotten() {
-        crew.create(crew.definition());
-        crew.converge();
-        long first = crew.daemon().target();
-        crew.update(crew.definition());
-        crew.converge();
-        lab.pass(Duration.ofDays(91));
-        assertThat(lab.state().managed().deploymentsOf(DaemonCrew.AGENT)).hasSize(1);
-        assertThat(lab.state().managed().revision(DaemonCrew.AGENT, first)).isNull();
-        assertThat(crew.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
+        driver.create(driver.definition());
+        driver.converge();
+        long first = driver.daemon().target();
+        driver.update(driver.definition());
+        driver.converge();
+        fixture.pass(Duration.ofDays(91));
+        assertThat(fixture.state().managed().deploymentsOf(DaemonDriver.AGENT)).hasSize(1);
+        assertThat(fixture.state().managed().revision(DaemonDriver.AGENT, first))
+                .isNull();
+        assertThat(driver.deployment().status()).isEqualTo(ManagedDeployment.Status.SUCCESSFUL);
     }
 }

@@ -2,8 +2,8 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -16,25 +16,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tag {@code gantry:max-parallel}. */
 class MaxParallelTest {
-    private final Lab lab = new Lab(5);
-    private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-    private final Crew crew = new Crew(lab);
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
 
     private void create(int desired, int min, int max, int parallel) {
         for (int i = 0; i < 3; i++) {
-            lab.worker(8192, 8192, Map.of());
+            fixture.worker(8192, 8192, Map.of());
         }
-        lab.createService(
+        fixture.createService(
                 web,
                 desired,
                 spec -> spec.deploymentConfiguration(
                         c -> c.minimumHealthyPercent(min).maximumPercent(max)),
-                Lab.WEB,
+                CoreFixture.WEB,
                 Map.of("gantry:max-parallel", Integer.toString(parallel)));
     }
 
     private int beginning() {
-        ServiceTasks serviceTasks = ServiceTasks.of(lab.state(), lab.service());
+        ServiceTasks serviceTasks = ServiceTasks.of(fixture.state(), fixture.service());
         return (int) serviceTasks.current().stream()
                 .filter(task -> !serviceTasks.healthy(task))
                 .count();
@@ -46,22 +46,23 @@ class MaxParallelTest {
         create(desired, min, max, parallel);
         for (int round = 0; round < 2; round++) {
             if (round > 0) {
-                lab.updateService(lab.definition("web", Lab.SMALL), desired, true);
+                fixture.updateService(fixture.definition("web", CoreFixture.SMALL), desired, true);
             }
             for (int step = 0; step < 400; step++) {
-                while (crew.reconcile()) {
+                while (driver.reconcile()) {
                     assertThat(beginning()).isLessThanOrEqualTo(parallel);
                     if (round > 0) {
-                        assertThat(ServiceTasks.of(lab.state(), lab.service()).healthy())
+                        assertThat(ServiceTasks.of(fixture.state(), fixture.service())
+                                        .healthy())
                                 .isGreaterThanOrEqualTo(desired - parallel);
                     }
                 }
-                crew.obey();
-                lab.pass(Duration.ofSeconds(lab.random.nextInt(15)));
-                Audit.check(lab.state());
+                driver.runAgents();
+                fixture.pass(Duration.ofSeconds(fixture.random.nextInt(15)));
+                StateInvariants.check(fixture.state());
             }
-            assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
-            assertThat(crew.wanted()).hasSize(desired);
+            assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+            assertThat(driver.wanted()).hasSize(desired);
         }
     }
 
@@ -69,25 +70,25 @@ class MaxParallelTest {
     void tasksThatAreLostWhenNothingIsDeployedAreReplacedAllAtOnce() {
         create(4, 100, 200, 1);
         for (int i = 0; i < 5; i++) {
-            crew.converge();
+            driver.converge();
         }
-        crew.wanted().forEach(task -> lab.observe(task.id(), Status.STOPPED, 1));
-        crew.reconcile();
-        assertThat(crew.wanted()).hasSize(4).allMatch(task -> task.last() == Status.PENDING);
+        driver.wanted().forEach(task -> fixture.observe(task.id(), Status.STOPPED, 1));
+        driver.reconcile();
+        assertThat(driver.wanted()).hasSize(4).allMatch(task -> task.last() == Status.PENDING);
     }
 
     @Test
     void aTaskThatNeverProvesHealthyHoldsUpTheOthers() {
         create(3, 100, 200, 1);
-        crew.converge();
-        crew.converge();
-        TaskDefinitionKey bad = lab.definition("web", Lab.SMALL);
-        lab.updateService(bad, 3, true);
-        crew.reconcile();
-        lab.pass(Duration.ofMinutes(30));
-        crew.reconcile();
-        assertThat(crew.wanted().stream().filter(task -> task.taskDefinition().equals(bad)))
+        driver.converge();
+        driver.converge();
+        TaskDefinitionKey bad = fixture.definition("web", CoreFixture.SMALL);
+        fixture.updateService(bad, 3, true);
+        driver.reconcile();
+        fixture.pass(Duration.ofMinutes(30));
+        driver.reconcile();
+        assertThat(driver.wanted().stream().filter(task -> task.taskDefinition().equals(bad)))
                 .hasSize(1);
-        assertThat(crew.wanted()).filteredOn(Task::wanted).hasSize(4);
+        assertThat(driver.wanted()).filteredOn(Task::wanted).hasSize(4);
     }
 }

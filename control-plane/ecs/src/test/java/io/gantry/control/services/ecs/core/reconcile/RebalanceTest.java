@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
@@ -25,16 +25,16 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 class RebalanceTest {
     private static final String ZONE = "ecs.availability-zone";
 
-    private Lab lab = new Lab(6);
-    private Crew crew = new Crew(lab);
+    private CoreFixture fixture = new CoreFixture(6);
+    private ServiceDriver driver = new ServiceDriver(fixture);
 
     private void create(int desired, int max, String budget, PlacementStrategy... strategies) {
-        TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-        lab.createService(
+        TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+        fixture.createService(
                 web,
                 desired,
                 spec -> spec.deploymentConfiguration(c -> c.maximumPercent(max)).placementStrategy(strategies),
-                Lab.WEB,
+                CoreFixture.WEB,
                 Map.of("gantry:rebalance", budget));
     }
 
@@ -44,8 +44,8 @@ class RebalanceTest {
 
     private Map<WorkerId, Integer> counts() {
         var counts = new TreeMap<WorkerId, Integer>();
-        lab.state().workers().forEach((id, _) -> counts.put(id, 0));
-        crew.wanted().forEach(task -> counts.merge(task.worker(), 1, Integer::sum));
+        fixture.state().workers().forEach((id, _) -> counts.put(id, 0));
+        driver.wanted().forEach(task -> counts.merge(task.worker(), 1, Integer::sum));
         return counts;
     }
 
@@ -53,64 +53,66 @@ class RebalanceTest {
     private List<Long> live(Duration duration) {
         var starts = new ArrayList<Long>();
         Set<TaskId> known = new HashSet<>();
-        crew.wanted().forEach(task -> known.add(task.id()));
-        for (long end = lab.time.nowMillis() + duration.toMillis(); lab.time.nowMillis() < end; ) {
-            crew.reconcile();
-            crew.obey();
-            crew.wanted().stream().filter(task -> known.add(task.id())).forEach(_ -> starts.add(lab.time.nowMillis()));
-            lab.pass(Duration.ofSeconds(5));
-            Audit.check(lab.state());
+        driver.wanted().forEach(task -> known.add(task.id()));
+        for (long end = fixture.time.nowMillis() + duration.toMillis(); fixture.time.nowMillis() < end; ) {
+            driver.reconcile();
+            driver.runAgents();
+            driver.wanted().stream()
+                    .filter(task -> known.add(task.id()))
+                    .forEach(_ -> starts.add(fixture.time.nowMillis()));
+            fixture.pass(Duration.ofSeconds(5));
+            StateInvariants.check(fixture.state());
         }
         return starts;
     }
 
     @Test
     void tasksMoveToNewMachinesWithinTheBudget() {
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         create(6, 200, "2/10m");
         live(Duration.ofMinutes(5));
-        crew.watchAnew();
-        lab.worker(8192, 8192, Map.of());
-        lab.worker(8192, 8192, Map.of());
+        driver.resetBounds();
+        fixture.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         List<Long> starts = live(Duration.ofMinutes(40));
         assertThat(starts).hasSize(4);
         for (int i = 2; i < starts.size(); i++) {
             assertThat(starts.get(i) - starts.get(i - 2)).isGreaterThanOrEqualTo(600_000);
         }
         assertThat(counts().values()).containsOnly(2);
-        assertThat(crew.fewestHealthy()).as("one starts before another stops").isEqualTo(6);
-        assertThat(crew.mostAlive()).isEqualTo(7);
+        assertThat(driver.minHealthy()).as("one starts before another stops").isEqualTo(6);
+        assertThat(driver.maxAlive()).isEqualTo(7);
     }
 
     @Test
     void withoutRoomBeyondTheDesiredCountNothingMoves() {
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         create(4, 100, "2/10m");
         live(Duration.ofMinutes(5));
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         assertThat(live(Duration.ofMinutes(30))).isEmpty();
     }
 
     @Test
     void whatIsPackedIsLeftAlone() {
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         create(4, 200, "2/10m", strategy("binpack", "cpu"));
         live(Duration.ofMinutes(5));
-        lab.worker(8192, 8192, Map.of());
+        fixture.worker(8192, 8192, Map.of());
         assertThat(live(Duration.ofMinutes(30))).isEmpty();
     }
 
     @Test
     void protectedTasksStayAndNothingIsMovedToAndFroForThem() {
-        WorkerId old = lab.worker(8192, 8192, Map.of());
+        WorkerId old = fixture.worker(8192, 8192, Map.of());
         create(3, 200, "5/1m");
         live(Duration.ofMinutes(5));
-        List<TaskId> busy = crew.wanted().stream().map(Task::id).toList();
-        lab.apply(new TaskCommand.ProtectTasks(busy, Duration.ofHours(2).toMillis()));
-        lab.worker(8192, 8192, Map.of());
+        List<TaskId> busy = driver.wanted().stream().map(Task::id).toList();
+        fixture.apply(new TaskCommand.ProtectTasks(busy, Duration.ofHours(2).toMillis()));
+        fixture.worker(8192, 8192, Map.of());
         assertThat(live(Duration.ofMinutes(60))).isEmpty();
         assertThat(counts()).containsEntry(old, 3);
-        lab.pass(Duration.ofHours(2));
+        fixture.pass(Duration.ofHours(2));
         assertThat(live(Duration.ofMinutes(30))).hasSize(1);
     }
 
@@ -118,27 +120,28 @@ class RebalanceTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void itComesToAnEndFromAnyState(long seed) {
-        lab = new Lab(seed);
-        crew = new Crew(lab);
-        boolean zones = lab.random.nextBoolean();
-        boolean balanced = lab.random.nextBoolean();
+        fixture = new CoreFixture(seed);
+        driver = new ServiceDriver(fixture);
+        boolean zones = fixture.random.nextBoolean();
+        boolean balanced = fixture.random.nextBoolean();
         worker(zones);
         worker(zones);
-        TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
-        lab.createService(
+        TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
+        fixture.createService(
                 web,
-                2 + lab.random.nextInt(9),
+                2 + fixture.random.nextInt(9),
                 spec -> spec.availabilityZoneRebalancing(balanced ? "ENABLED" : "DISABLED")
                         .placementStrategy(zones ? List.of() : List.of(strategy("spread", "instanceId"))),
-                Lab.WEB,
+                CoreFixture.WEB,
                 Map.of("gantry:rebalance", "3/1m"));
         live(Duration.ofMinutes(3));
         for (int i = 0; i < 4; i++) {
             worker(zones);
-            if (lab.random.nextInt(3) == 0 && !crew.wanted().isEmpty()) {
-                lab.apply(new TaskCommand.StopTask(crew.wanted().getFirst().id(), "UserInitiated", "enough"));
+            if (fixture.random.nextInt(3) == 0 && !driver.wanted().isEmpty()) {
+                fixture.apply(
+                        new TaskCommand.StopTask(driver.wanted().getFirst().id(), "UserInitiated", "enough"));
             }
-            live(Duration.ofSeconds(lab.random.nextInt(200)));
+            live(Duration.ofSeconds(fixture.random.nextInt(200)));
         }
         live(Duration.ofMinutes(60));
         assertThat(live(Duration.ofMinutes(30))).as("at rest").isEmpty();
@@ -151,6 +154,6 @@ class RebalanceTest {
     }
 
     private void worker(boolean zones) {
-        lab.worker(8192, 8192, zones ? Map.of(ZONE, "" + (char) ('a' + lab.random.nextInt(3))) : Map.of());
+        fixture.worker(8192, 8192, zones ? Map.of(ZONE, "" + (char) ('a' + fixture.random.nextInt(3))) : Map.of());
     }
 }

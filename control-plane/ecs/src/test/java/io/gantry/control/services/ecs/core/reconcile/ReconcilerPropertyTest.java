@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -27,39 +27,40 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a service's plans keep their invariants and converge, under random events. */
 class ReconcilerPropertyTest {
     private static final int STEPS = 400;
-    private static final int MOST_PLANS = 30;
+    private static final int MAX_PLANS = 30;
 
-    private Lab lab = new Lab(0);
+    private CoreFixture fixture = new CoreFixture(0);
     private final List<WorkerId> workers = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void plansKeepWithinThePercentagesAndLeaveWhatIsProtectedAlone(long seed) {
-        lab = new Lab(seed);
+        fixture = new CoreFixture(seed);
         for (int i = 0; i < 3; i++) {
-            workers.add(lab.worker(1024, 2048, Map.of()));
+            workers.add(fixture.worker(1024, 2048, Map.of()));
         }
         int minimum = any(List.of(0, 50, 100));
         int maximum = any(List.of(100, 150, 200));
-        lab.createService(lab.definition("web", Lab.SMALL), 3, minimum, maximum);
+        fixture.createService(fixture.definition("web", CoreFixture.SMALL), 3, minimum, maximum);
         for (int step = 0; step < STEPS; step++) {
-            happen();
+            randomStep();
             planUntilQuiet();
-            Audit.check(lab.state());
+            StateInvariants.check(fixture.state());
         }
     }
 
     private void planUntilQuiet() {
-        for (int plans = 0; plans < MOST_PLANS; plans++) {
-            CommitPlan plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        for (int plans = 0; plans < MAX_PLANS; plans++) {
+            CommitPlan plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
             if (plan == null) {
                 return;
             }
-            ServiceTasks before = ServiceTasks.of(lab.state(), lab.service());
-            lab.apply(plan);
-            check(before, ServiceTasks.of(lab.state(), lab.service()));
+            ServiceTasks before = ServiceTasks.of(fixture.state(), fixture.service());
+            fixture.apply(plan);
+            check(before, ServiceTasks.of(fixture.state(), fixture.service()));
         }
-        throw new AssertionError("plans without end: " + lab.service().events().getFirst());
+        throw new AssertionError(
+                "plans without end: " + fixture.service().events().getFirst());
     }
 
     private void check(ServiceTasks before, ServiceTasks after) {
@@ -74,52 +75,55 @@ class ReconcilerPropertyTest {
 
     private void staysIfProtected(ServiceTasks before, Task task) {
         if (before.isProtected(task)) {
-            assertThat(lab.task(task.id()).wanted()).as("protected").isTrue();
+            assertThat(fixture.task(task.id()).wanted()).as("protected").isTrue();
         }
     }
 
-    private void happen() {
-        switch (lab.random.nextInt(12)) {
+    private void randomStep() {
+        switch (fixture.random.nextInt(12)) {
             case 0 -> set(Worker.Status.DRAINING);
             case 1, 2 -> set(Worker.Status.ACTIVE);
-            case 3 -> lab.apply(new TaskCommand.ProtectTasks(List.of(anyTask()), lab.random.nextInt(3) * 60_000L));
-            case 4 -> feel(anyTask(), any(List.of(Health.HEALTHY, Health.UNHEALTHY)));
-            case 5 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
-            case 6 -> lab.updateService(definition(), lab.random.nextInt(6), false);
-            case 7 -> lab.updateService(lab.definition("web", Lab.SMALL), lab.random.nextInt(6), true);
-            case 8, 9 -> lab.pass(Duration.ofSeconds(lab.random.nextInt(60)));
-            default -> obey();
+            case 3 ->
+                fixture.apply(new TaskCommand.ProtectTasks(List.of(anyTask()), fixture.random.nextInt(3) * 60_000L));
+            case 4 -> reportHealth(anyTask(), any(List.of(Health.HEALTHY, Health.UNHEALTHY)));
+            case 5 -> fixture.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
+            case 6 -> fixture.updateService(definition(), fixture.random.nextInt(6), false);
+            case 7 ->
+                fixture.updateService(fixture.definition("web", CoreFixture.SMALL), fixture.random.nextInt(6), true);
+            case 8, 9 -> fixture.pass(Duration.ofSeconds(fixture.random.nextInt(60)));
+            default -> runAgents();
         }
     }
 
     private void set(Worker.Status status) {
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(any(workers)), status));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(any(workers)), status));
     }
 
     private TaskDefinitionKey definition() {
-        return lab.service().primary().taskDefinition();
+        return fixture.service().primary().taskDefinition();
     }
 
     private TaskId anyTask() {
-        List<TaskId> tasks = lab.state().aliveOf(Lab.WEB).map(Task::id).toList();
-        return tasks.isEmpty() ? lab.ids.task() : any(tasks);
+        List<TaskId> tasks =
+                fixture.state().aliveOf(CoreFixture.WEB).map(Task::id).toList();
+        return tasks.isEmpty() ? fixture.ids.task() : any(tasks);
     }
 
-    private void feel(TaskId task, Health health) {
+    private void reportHealth(TaskId task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        lab.apply(new TaskCommand.ObserveTasks(List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
+        fixture.apply(new TaskCommand.ObserveTasks(List.of(new Observation(task, null, null, List.of(seen), 0, 0, 0))));
     }
 
     /** Some agents do what they have been told. */
-    private void obey() {
-        for (Task task : lab.state().aliveOf(Lab.WEB).toList()) {
-            if (lab.random.nextBoolean() && (!task.wanted() || task.last() == Status.PENDING)) {
-                lab.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED, null);
+    private void runAgents() {
+        for (Task task : fixture.state().aliveOf(CoreFixture.WEB).toList()) {
+            if (fixture.random.nextBoolean() && (!task.wanted() || task.last() == Status.PENDING)) {
+                fixture.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED, null);
             }
         }
     }
 
     private <T> T any(List<T> all) {
-        return all.get(lab.random.nextInt(all.size()));
+        return all.get(fixture.random.nextInt(all.size()));
     }
 }

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
@@ -19,27 +19,29 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 class ScalingTest {
     private static final String ZONE = "ecs.availability-zone";
 
-    private void scale(Lab lab, TaskDefinitionKey app, int desired, PlacementStrategy... strategies) {
-        if (lab.state().services().get(Lab.WEB) == null) {
-            lab.createService(app, 0, 100, 200);
+    private void scale(CoreFixture fixture, TaskDefinitionKey app, int desired, PlacementStrategy... strategies) {
+        if (fixture.state().services().get(CoreFixture.WEB) == null) {
+            fixture.createService(app, 0, 100, 200);
         }
-        Service service = lab.service();
-        lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
+        Service service = fixture.service();
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
                 service.version(),
                 service.spec().toBuilder().placementStrategy(strategies).build(),
                 desired,
                 app,
                 0));
-        new Crew(lab).converge();
-        assertThat(new Crew(lab).wanted()).hasSize(desired);
+        new ServiceDriver(fixture).converge();
+        assertThat(new ServiceDriver(fixture).wanted()).hasSize(desired);
     }
 
-    private static Map<String, Long> zones(Lab lab) {
-        return new Crew(lab)
+    private static Map<String, Long> zones(CoreFixture fixture) {
+        return new ServiceDriver(fixture)
                 .wanted().stream()
                         .collect(Collectors.groupingBy(
-                                task -> lab.machine(task.worker()).attributes().getOrDefault(ZONE, "-"),
+                                task -> fixture.machine(task.worker())
+                                        .attributes()
+                                        .getOrDefault(ZONE, "-"),
                                 TreeMap::new,
                                 Collectors.counting()));
     }
@@ -47,14 +49,14 @@ class ScalingTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void zonesStayWithinOneOfEachOtherWhereThereIsRoom(long seed) {
-        var lab = new Lab(seed);
-        TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
+        var fixture = new CoreFixture(seed);
+        TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
         for (int i = 0; i < 7; i++) {
-            lab.worker(1 << 16, 1 << 16, Map.of(ZONE, i < 4 ? "a" : i < 6 ? "b" : "c"));
+            fixture.worker(1 << 16, 1 << 16, Map.of(ZONE, i < 4 ? "a" : i < 6 ? "b" : "c"));
         }
         for (int i = 0; i < 6; i++) {
-            scale(lab, app, lab.random.nextInt(20));
-            Map<String, Long> zones = zones(lab);
+            scale(fixture, app, fixture.random.nextInt(20));
+            Map<String, Long> zones = zones(fixture);
             long most = zones.values().stream().mapToLong(each -> each).max().orElse(0);
             long fewest = zones.size() < 3
                     ? 0
@@ -65,28 +67,28 @@ class ScalingTest {
 
     @Test
     void binpackEmptiesTheMachineThatHasMostFree() {
-        var lab = new Lab(1);
-        TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-        WorkerId small = lab.worker(4096, 256, Map.of());
-        WorkerId large = lab.worker(4096, 4096, Map.of());
+        var fixture = new CoreFixture(1);
+        TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+        WorkerId small = fixture.worker(4096, 256, Map.of());
+        WorkerId large = fixture.worker(4096, 4096, Map.of());
         var binpack =
                 PlacementStrategy.builder().type("binpack").field("memory").build();
-        scale(lab, app, 4, binpack);
-        assertThat(lab.state().aliveOn(small)).hasSize(2);
-        scale(lab, app, 2, binpack);
-        assertThat(lab.state().aliveOn(small)).hasSize(2);
-        assertThat(lab.state().aliveOn(large)).isEmpty();
+        scale(fixture, app, 4, binpack);
+        assertThat(fixture.state().aliveOn(small)).hasSize(2);
+        scale(fixture, app, 2, binpack);
+        assertThat(fixture.state().aliveOn(small)).hasSize(2);
+        assertThat(fixture.state().aliveOn(large)).isEmpty();
     }
 
     @Test
     void tasksWithoutAZoneGoFirst() {
-        var lab = new Lab(1);
-        TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-        lab.worker(512, 4096, Map.of(ZONE, "a"));
-        lab.worker(4096, 4096, Map.of());
-        scale(lab, app, 4);
-        assertThat(zones(lab)).isEqualTo(Map.of("a", 2L, "-", 2L));
-        scale(lab, app, 2);
-        assertThat(zones(lab)).isEqualTo(Map.of("a", 2L));
+        var fixture = new CoreFixture(1);
+        TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+        fixture.worker(512, 4096, Map.of(ZONE, "a"));
+        fixture.worker(4096, 4096, Map.of());
+        scale(fixture, app, 4);
+        assertThat(zones(fixture)).isEqualTo(Map.of("a", 2L, "-", 2L));
+        scale(fixture, app, 2);
+        assertThat(zones(fixture)).isEqualTo(Map.of("a", 2L));
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -39,25 +39,25 @@ import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 class StagesTest {
     private static final int DESIRED = 3;
 
-    private final Lab lab = new Lab(21);
-    private final Crew crew = new Crew(lab);
-    private final TaskDefinitionKey first = lab.definition("web", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(21);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private final TaskDefinitionKey first = fixture.definition("web", CoreFixture.SMALL);
     private final List<String> seen = new ArrayList<>();
     private long blue;
     private long green;
 
     private void begin(Consumer<DeploymentConfiguration.Builder> configuration) {
-        lab.worker(64 * 256, 64 * 128, Map.of());
-        lab.createService(first, DESIRED, 100, 200);
-        crew.converge();
-        blue = lab.service().primary().number();
-        Service known = lab.service();
+        fixture.worker(64 * 256, 64 * 128, Map.of());
+        fixture.createService(first, DESIRED, 100, 200);
+        driver.converge();
+        blue = fixture.service().primary().number();
+        Service known = fixture.service();
         var configured = DeploymentConfiguration.builder();
         configuration.accept(configured);
-        green = lab.ids.deployment();
-        TaskDefinitionKey second = lab.definition("web", Lab.SMALL);
-        lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
+        green = fixture.ids.deployment();
+        TaskDefinitionKey second = fixture.definition("web", CoreFixture.SMALL);
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
                 known.version(),
                 known.spec().toBuilder()
                         .taskDefinition(second.toString())
@@ -66,11 +66,11 @@ class StagesTest {
                 DESIRED,
                 second,
                 green));
-        look();
+        recordStage();
     }
 
     private ServiceDeployment row() {
-        return lab.deploymentOf(green);
+        return fixture.deploymentOf(green);
     }
 
     private Staging staging() {
@@ -78,25 +78,25 @@ class StagesTest {
     }
 
     private int tasks(long revision) {
-        Deployment deployment = lab.service().deployment(revision);
+        Deployment deployment = fixture.service().deployment(revision);
         return deployment == null ? 0 : deployment.running();
     }
 
-    private void look() {
+    private void recordStage() {
         Staging staging = staging();
         String now = "%s%s %.1f".formatted(staging.back() ? "<" : "", staging.stage(), staging.production());
         if (seen.isEmpty() || !seen.getLast().equals(now)) {
             seen.add(now);
         }
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
     }
 
     private void work() {
-        while (crew.reconcile()) {
-            look();
+        while (driver.reconcile()) {
+            recordStage();
         }
-        crew.obey();
-        look();
+        driver.runAgents();
+        recordStage();
     }
 
     /** Reconciles, reports and advances time until the deployment is over. */
@@ -110,8 +110,8 @@ class StagesTest {
             if (staging().stage() == stage && !staging().back()) {
                 return;
             }
-            lab.pass(Duration.ofSeconds(20));
-            look();
+            fixture.pass(Duration.ofSeconds(20));
+            recordStage();
             if (staging().stage() == stage && !staging().back()) {
                 return;
             }
@@ -121,25 +121,25 @@ class StagesTest {
 
     private void assertAtGreen() {
         assertThat(row().status()).isEqualTo(Status.SUCCESSFUL);
-        assertThat(lab.service().primary().number()).isEqualTo(green);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        assertThat(fixture.service().primary().number()).isEqualTo(green);
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
         assertThat(tasks(green)).isEqualTo(DESIRED);
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(lab.service().ongoing()).isNull();
-        crew.converge();
-        assertThat(lab.service().steady()).isTrue();
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(fixture.service().ongoing()).isNull();
+        driver.converge();
+        assertThat(fixture.service().steady()).isTrue();
     }
 
     private void assertAtBlue() {
         assertThat(row().status()).isEqualTo(Status.ROLLBACK_SUCCESSFUL);
-        assertThat(lab.service().primary().number()).isEqualTo(blue);
-        assertThat(lab.service().spec().taskDefinition()).isEqualTo(first.toString());
+        assertThat(fixture.service().primary().number()).isEqualTo(blue);
+        assertThat(fixture.service().spec().taskDefinition()).isEqualTo(first.toString());
         assertThat(tasks(blue)).isEqualTo(DESIRED);
-        assertThat(lab.service().deployments()).hasSize(1);
+        assertThat(fixture.service().deployments()).hasSize(1);
         assertThat(staging().production()).isZero();
         assertThat(staging().test()).isZero();
-        crew.converge();
-        assertThat(lab.service().steady()).isTrue();
+        driver.converge();
+        assertThat(fixture.service().steady()).isTrue();
     }
 
     @Test
@@ -150,9 +150,9 @@ class StagesTest {
         runUntil(Stage.BAKE_TIME);
         assertThat(tasks(blue)).isEqualTo(DESIRED);
         assertThat(tasks(green)).isEqualTo(DESIRED);
-        long baking = lab.state().nowMillis();
+        long baking = fixture.state().nowMillis();
         runUntil(Stage.CLEAN_UP);
-        assertThat(lab.state().nowMillis() - baking).isBetween(600_000L, 620_000L);
+        assertThat(fixture.state().nowMillis() - baking).isBetween(600_000L, 620_000L);
         finish();
         assertAtGreen();
     }
@@ -168,11 +168,11 @@ class StagesTest {
                 d.canaryConfiguration(c -> c.canaryPercent(2.5).canaryBakeTimeInMinutes(12));
             }
         });
-        long begun = lab.state().nowMillis();
+        long begun = fixture.state().nowMillis();
         finish();
         assertAtGreen();
         assertThat(staging().step()).isEqualTo(steps);
-        assertThat(lab.state().nowMillis() - begun).isGreaterThanOrEqualTo(minutes * 60_000L);
+        assertThat(fixture.state().nowMillis() - begun).isGreaterThanOrEqualTo(minutes * 60_000L);
         assertThat(seen.stream().filter(each -> each.startsWith("PRODUCTION_TRAFFIC_SHIFT")))
                 .containsAnyOf("PRODUCTION_TRAFFIC_SHIFT 30.0", "PRODUCTION_TRAFFIC_SHIFT 2.5");
     }
@@ -199,15 +199,15 @@ class StagesTest {
                 return staging().hooks().getFirst();
             }
             work();
-            lab.pass(Duration.ofSeconds(10));
-            look();
+            fixture.pass(Duration.ofSeconds(10));
+            recordStage();
         }
         throw new AssertionError("no hook: " + row());
     }
 
     private void answer(Staging.Hook hook, HookStatus status) {
-        lab.apply(new ServiceCommand.ReportHook(row().key(), hook.id(), status, 30_000, null));
-        look();
+        fixture.apply(new ServiceCommand.ReportHook(row().key(), hook.id(), status, 30_000, null));
+        recordStage();
     }
 
     private static final String HOOKED = "PRE_SCALE_UP,POST_SCALE_UP,TEST_TRAFFIC_SHIFT,POST_TEST_TRAFFIC_SHIFT,"
@@ -230,10 +230,10 @@ class StagesTest {
                     .filter(each -> each.status() == HookStatus.IN_PROGRESS)
                     .forEach(each -> answer(each, HookStatus.SUCCEEDED));
             work();
-            lab.pass(Duration.ofSeconds(10));
+            fixture.pass(Duration.ofSeconds(10));
         }
         assertAtBlue();
-        assertThat(lab.service().events())
+        assertThat(fixture.service().events())
                 .anyMatch(event ->
                         event.message().equals("(service web) rolling back to deployment ecs-svc/" + blue + "."));
     }
@@ -247,7 +247,7 @@ class StagesTest {
                     .filter(each -> each.status() == HookStatus.IN_PROGRESS)
                     .forEach(each -> answer(each, HookStatus.SUCCEEDED));
             work();
-            lab.pass(Duration.ofSeconds(10));
+            fixture.pass(Duration.ofSeconds(10));
         }
         assertAtGreen();
     }
@@ -256,13 +256,13 @@ class StagesTest {
     void aHookThatIsNotDoneIsCalledAgainWithTheSameId() {
         beginWith(hook("AWS_LAMBDA", Stage.PRE_SCALE_UP, "ROLLBACK"));
         Staging.Hook hook = untilHook();
-        assertThat(hook.isDue(lab.state().nowMillis())).isTrue();
+        assertThat(hook.isDue(fixture.state().nowMillis())).isTrue();
         answer(hook, HookStatus.IN_PROGRESS);
         Staging.Hook waiting = staging().hooks().getFirst();
         assertThat(waiting.id()).isEqualTo(hook.id());
-        assertThat(waiting.isDue(lab.state().nowMillis())).isFalse();
-        lab.pass(Duration.ofSeconds(30));
-        assertThat(waiting.isDue(lab.state().nowMillis())).isTrue();
+        assertThat(waiting.isDue(fixture.state().nowMillis())).isFalse();
+        fixture.pass(Duration.ofSeconds(30));
+        assertThat(waiting.isDue(fixture.state().nowMillis())).isTrue();
     }
 
     @ParameterizedTest
@@ -270,7 +270,7 @@ class StagesTest {
     void hooksTimeOut(String type, String action) {
         beginWith(hook(type, Stage.POST_SCALE_UP, action));
         Staging.Hook hook = untilHook();
-        lab.pass(Duration.ofMinutes(59));
+        fixture.pass(Duration.ofMinutes(59));
         assertThat(staging().hooks()).containsExactly(hook);
         finish();
         if (action.equals("CONTINUE")) {
@@ -286,8 +286,8 @@ class StagesTest {
         beginWith(hook("PAUSE", Stage.POST_TEST_TRAFFIC_SHIFT, "ROLLBACK"));
         Staging.Hook hook = untilHook();
         assertThat(hook.status()).isEqualTo(HookStatus.AWAITING_ACTION);
-        assertThat(hook.isDue(lab.state().nowMillis())).isFalse();
-        lab.apply(new ServiceCommand.ContinueServiceDeployment(row().key(), hook.id(), rollback));
+        assertThat(hook.isDue(fixture.state().nowMillis())).isFalse();
+        fixture.apply(new ServiceCommand.ContinueServiceDeployment(row().key(), hook.id(), rollback));
         finish();
         if (rollback) {
             assertAtBlue();
@@ -300,7 +300,7 @@ class StagesTest {
     @EnumSource(value = Stage.class, names = "RECONCILE_SERVICE", mode = EnumSource.Mode.EXCLUDE)
     void itCanBeStoppedInEachStage(Stage stage) {
         stopIn(stage);
-        assertThat(lab.apply(new ServiceCommand.StopServiceDeployment(row().key(), true)))
+        assertThat(fixture.apply(new ServiceCommand.StopServiceDeployment(row().key(), true)))
                 .isInstanceOf(Reply.Done.class);
         finish();
         assertAtBlue();
@@ -323,21 +323,21 @@ class StagesTest {
     void anAbortedOneLeavesBothRevisionsAndTheNextOneBeginsByClearingUp() {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
         runUntil(Stage.BAKE_TIME);
-        lab.apply(new ServiceCommand.StopServiceDeployment(row().key(), false));
-        lab.pass(Duration.ofMinutes(1));
-        crew.converge();
+        fixture.apply(new ServiceCommand.StopServiceDeployment(row().key(), false));
+        fixture.pass(Duration.ofMinutes(1));
+        driver.converge();
         assertThat(row().status()).isEqualTo(Status.STOPPED);
         assertThat(tasks(blue)).isEqualTo(DESIRED);
         assertThat(tasks(green)).isEqualTo(DESIRED);
-        Task victim = crew.wanted().getFirst();
+        Task victim = driver.wanted().getFirst();
         assertThat(victim.deployment()).isEqualTo(blue);
-        lab.observe(victim.id(), Task.Status.STOPPED, 1);
-        crew.converge();
+        fixture.observe(victim.id(), Task.Status.STOPPED, 1);
+        driver.converge();
         assertThat(tasks(blue)).as("what serves is still looked after").isEqualTo(DESIRED);
 
-        TaskDefinitionKey third = lab.definition("web", Lab.SMALL);
-        lab.updateService(third, DESIRED, true);
-        green = lab.service().primary().number();
+        TaskDefinitionKey third = fixture.definition("web", CoreFixture.SMALL);
+        fixture.updateService(third, DESIRED, true);
+        green = fixture.service().primary().number();
         assertThat(staging().stage()).isEqualTo(Stage.RECONCILE_SERVICE);
         finish();
         assertAtGreen();
@@ -345,33 +345,33 @@ class StagesTest {
 
     @Test
     void withoutAnythingToGoBackToItStallsWhereItIs() {
-        lab.worker(4096, 4096, Map.of());
-        lab.createService(
+        fixture.worker(4096, 4096, Map.of());
+        fixture.createService(
                 first,
                 DESIRED,
                 d -> d.strategy(DeploymentStrategy.BLUE_GREEN)
                         .bakeTimeInMinutes(1)
                         .lifecycleHooks(hook("AWS_LAMBDA", Stage.POST_SCALE_UP, "ROLLBACK")));
-        green = lab.service().primary().number();
+        green = fixture.service().primary().number();
         answer(untilHook(), HookStatus.FAILED);
         assertThat(row().status()).isEqualTo(Status.STOPPED);
-        assertThat(lab.service().primary().rollout()).isEqualTo(Rollout.FAILED);
-        crew.converge();
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.FAILED);
+        driver.converge();
         assertThat(tasks(green)).isEqualTo(DESIRED);
     }
 
     @Test
     void tasksThatNeverComeTimeOutAfterADay() {
-        lab.worker(4096, 4096, Map.of());
-        lab.createService(first, DESIRED, 100, 200);
-        crew.converge();
-        blue = lab.service().primary().number();
-        TaskDefinitionKey bad = lab.definition("web", Lab.SMALL);
-        crew.breaks(bad);
-        Service known = lab.service();
-        green = lab.ids.deployment();
-        lab.apply(new ServiceCommand.UpdateService(
-                Lab.WEB,
+        fixture.worker(4096, 4096, Map.of());
+        fixture.createService(first, DESIRED, 100, 200);
+        driver.converge();
+        blue = fixture.service().primary().number();
+        TaskDefinitionKey bad = fixture.definition("web", CoreFixture.SMALL);
+        driver.breakDefinition(bad);
+        Service known = fixture.service();
+        green = fixture.ids.deployment();
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB,
                 known.version(),
                 known.spec().toBuilder()
                         .taskDefinition(bad.toString())
@@ -382,7 +382,7 @@ class StagesTest {
                 green));
         for (int i = 0; i < 300 && !row().status().over(); i++) {
             work();
-            lab.pass(Duration.ofMinutes(10));
+            fixture.pass(Duration.ofMinutes(10));
         }
         assertAtBlue();
         assertThat(row().reason()).isEqualTo("The stage SCALE_UP has timed out.");
@@ -392,7 +392,7 @@ class StagesTest {
     void scalingReachesBothRevisions() {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(30));
         runUntil(Stage.BAKE_TIME);
-        lab.updateService(lab.service().primary().taskDefinition(), 5, false);
+        fixture.updateService(fixture.service().primary().taskDefinition(), 5, false);
         work();
         work();
         assertThat(tasks(blue)).isEqualTo(5);
@@ -404,9 +404,9 @@ class StagesTest {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
         runUntil(Stage.BAKE_TIME);
         long superseded = green;
-        lab.updateService(lab.definition("web", Lab.SMALL), DESIRED, true);
-        green = lab.service().primary().number();
-        assertThat(lab.deploymentOf(superseded).status()).isEqualTo(Status.STOPPED);
+        fixture.updateService(fixture.definition("web", CoreFixture.SMALL), DESIRED, true);
+        green = fixture.service().primary().number();
+        assertThat(fixture.deploymentOf(superseded).status()).isEqualTo(Status.STOPPED);
         assertThat(staging().stage()).isEqualTo(Stage.RECONCILE_SERVICE);
         assertThat(staging().blue()).isEqualTo(blue);
         finish();
@@ -417,19 +417,19 @@ class StagesTest {
     void protectedTasksDelayItsEndButNeverTurnItBack() {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
         runUntil(Stage.BAKE_TIME);
-        List<TaskId> old = crew.wanted().stream()
+        List<TaskId> old = driver.wanted().stream()
                 .filter(task -> task.deployment() == blue)
                 .map(Task::id)
                 .toList();
-        lab.apply(new TaskCommand.ProtectTasks(old, Duration.ofHours(40).toMillis()));
+        fixture.apply(new TaskCommand.ProtectTasks(old, Duration.ofHours(40).toMillis()));
         runUntil(Stage.CLEAN_UP);
         for (int hour = 0; hour < 30; hour++) {
             work();
-            lab.pass(Duration.ofHours(1));
+            fixture.pass(Duration.ofHours(1));
         }
         assertThat(staging().stage()).isEqualTo(Stage.CLEAN_UP);
         assertThat(tasks(blue)).isEqualTo(DESIRED);
-        lab.pass(Duration.ofHours(11));
+        fixture.pass(Duration.ofHours(11));
         finish();
         assertAtGreen();
     }

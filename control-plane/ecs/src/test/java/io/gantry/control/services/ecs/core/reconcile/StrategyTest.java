@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.capacity.Split;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
@@ -30,8 +30,8 @@ import software.amazon.awssdk.services.ecs.model.Service;
 
 /** Tests services whose tasks are split among capacity providers. */
 class StrategyTest {
-    private Lab lab = new Lab(1);
-    private Crew crew = new Crew(lab);
+    private CoreFixture fixture = new CoreFixture(1);
+    private ServiceDriver driver = new ServiceDriver(fixture);
 
     @BeforeEach
     void begin() {
@@ -39,17 +39,17 @@ class StrategyTest {
     }
 
     private void begin(long seed) {
-        lab = new Lab(seed);
-        crew = new Crew(lab);
+        fixture = new CoreFixture(seed);
+        driver = new ServiceDriver(fixture);
         for (String name : List.of("a", "b", "c")) {
-            lab.apply(new ClusterCommand.CreateCapacityProvider(
+            fixture.apply(new ClusterCommand.CreateCapacityProvider(
                     CapacityProvider.builder().name(name).build()));
         }
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a", "b", "c"), List.of()));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("a", "b", "c"), List.of()));
     }
 
     private WorkerId worker(String provider, int cpuUnits) {
-        return lab.worker(cpuUnits, 65_536, Map.of("gantry.capacity-provider", provider));
+        return fixture.worker(cpuUnits, 65_536, Map.of("gantry.capacity-provider", provider));
     }
 
     private static CapacityProviderStrategyItem item(String provider, int base, int weight) {
@@ -65,16 +65,16 @@ class StrategyTest {
     }
 
     private TaskDefinitionKey definition() {
-        return lab.definition("web", Lab.SMALL);
+        return fixture.definition("web", CoreFixture.SMALL);
     }
 
     private TaskDefinitionKey same() {
-        return lab.service().primary().taskDefinition();
+        return fixture.service().primary().taskDefinition();
     }
 
     /** Tasks that should run, by provider. */
     private Map<String, Long> shares() {
-        return crew.wanted().stream()
+        return driver.wanted().stream()
                 .collect(Collectors.groupingBy(
                         task -> String.valueOf(task.provision().provider()), TreeMap::new, Collectors.counting()));
     }
@@ -83,29 +83,29 @@ class StrategyTest {
     void oneToFourOverFive() {
         worker("a", 4096);
         worker("b", 4096);
-        lab.createService(spec(item("a", 0, 1), item("b", 0, 4)), definition(), 5);
-        crew.converge();
+        fixture.createService(spec(item("a", 0, 1), item("b", 0, 4)), definition(), 5);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L, "b", 4L));
-        assertThat(crew.wanted())
-                .allMatch(task ->
-                        Objects.equals(task.provision().provider(), Capacity.providerOf(lab.machine(task.worker()))));
+        assertThat(driver.wanted())
+                .allMatch(task -> Objects.equals(
+                        task.provision().provider(), Capacity.providerOf(fixture.machine(task.worker()))));
     }
 
     @Test
     void scalingOutAndInKeepsBaseAndRatio() {
         worker("a", 16_384);
         worker("b", 16_384);
-        lab.createService(spec(item("a", 2, 1), item("b", 0, 3)), definition(), 2);
-        crew.converge();
+        fixture.createService(spec(item("a", 2, 1), item("b", 0, 3)), definition(), 2);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 2L));
-        lab.updateService(same(), 10, false);
-        crew.converge();
+        fixture.updateService(same(), 10, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 4L, "b", 6L));
-        lab.updateService(same(), 6, false);
-        crew.converge();
+        fixture.updateService(same(), 6, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 3L, "b", 3L));
-        lab.updateService(same(), 1, false);
-        crew.converge();
+        fixture.updateService(same(), 1, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L));
     }
 
@@ -113,15 +113,15 @@ class StrategyTest {
     void whatRunsIsNotGivenUpForWhatDoesNotRunYet() {
         worker("a", 16_384);
         worker("b", 16_384);
-        lab.createService(spec(item("a", 1, 0), item("b", 0, 1)), definition(), 3);
-        crew.reconcile();
-        crew.wanted().stream()
+        fixture.createService(spec(item("a", 1, 0), item("b", 0, 1)), definition(), 3);
+        driver.reconcile();
+        driver.wanted().stream()
                 .filter(task -> "b".equals(task.provision().provider()))
-                .forEach(task -> lab.observe(task.id(), Status.RUNNING, null));
-        lab.updateService(same(), 1, false);
-        crew.reconcile();
+                .forEach(task -> fixture.observe(task.id(), Status.RUNNING, null));
+        fixture.updateService(same(), 1, false);
+        driver.reconcile();
         assertThat(shares()).isEqualTo(Map.of("a", 1L, "b", 1L));
-        crew.converge();
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L));
     }
 
@@ -129,10 +129,10 @@ class StrategyTest {
     void aNewDeploymentHasTheRatioByItself() {
         worker("a", 16_384);
         worker("b", 16_384);
-        lab.createService(spec(item("a", 1, 0), item("b", 0, 1)), definition(), 4);
-        crew.converge();
-        lab.updateService(definition(), 4, true);
-        crew.converge();
+        fixture.createService(spec(item("a", 1, 0), item("b", 0, 1)), definition(), 4);
+        driver.converge();
+        fixture.updateService(definition(), 4, true);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L, "b", 3L));
     }
 
@@ -140,38 +140,39 @@ class StrategyTest {
     void whatFindsNoRoomWaitsForItsProvider() {
         worker("a", 256);
         worker("b", 4096);
-        lab.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 6);
-        crew.converge();
+        fixture.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 6);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 1L, "b", 3L));
-        assertThat(crew.said()).contains("insufficient CPU");
+        assertThat(driver.latestEvent()).contains("insufficient CPU");
         worker("a", 4096);
-        crew.converge();
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 3L, "b", 3L));
     }
 
     @Test
     void aProviderWithoutMachinesIsNamedInTheEvents() {
         worker("b", 4096);
-        lab.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
-        crew.converge();
-        assertThat(crew.said()).contains("No Container Instances were found in your capacity provider.");
+        fixture.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
+        driver.converge();
+        assertThat(driver.latestEvent()).contains("No Container Instances were found in your capacity provider.");
     }
 
     @Test
     void anotherStrategyCountsForNewTasksOnly() {
         worker("a", 4096);
         worker("b", 4096);
-        lab.createService(spec(item("a", 0, 1)), definition(), 3);
-        crew.converge();
-        var service = lab.service();
-        lab.apply(new ServiceCommand.UpdateService(Lab.WEB, service.version(), spec(item("b", 0, 1)), 3, same(), 0));
-        crew.converge();
+        fixture.createService(spec(item("a", 0, 1)), definition(), 3);
+        driver.converge();
+        var service = fixture.service();
+        fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB, service.version(), spec(item("b", 0, 1)), 3, same(), 0));
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 3L));
-        lab.updateService(same(), 5, false);
-        crew.converge();
+        fixture.updateService(same(), 5, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("a", 3L, "b", 2L));
-        lab.updateService(same(), 2, false);
-        crew.converge();
+        fixture.updateService(same(), 2, false);
+        driver.converge();
         assertThat(shares()).isEqualTo(Map.of("b", 2L));
     }
 
@@ -179,8 +180,9 @@ class StrategyTest {
     void apartFromItsShareNobodyGetsATask() {
         worker("a", 4096);
         worker("b", 4096);
-        lab.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
-        CommitPlan plan = Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan");
+        fixture.createService(spec(item("a", 0, 1), item("b", 0, 1)), definition(), 2);
+        CommitPlan plan =
+                Check.present(Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random), "plan");
         var first = plan.starts().getFirst();
         var forged = new CommitPlan(
                 plan.service(),
@@ -188,21 +190,23 @@ class StrategyTest {
                 plan.launch(),
                 List.of(
                         first,
-                        new TaskCommand.Start(lab.ids.task(), first.worker(), first.containers(), first.provision())),
+                        new TaskCommand.Start(
+                                fixture.ids.task(), first.worker(), first.containers(), first.provision())),
                 List.of(),
                 null);
-        Reply reply = lab.apply(forged);
+        Reply reply = fixture.apply(forged);
         assertThat(((EcsReply.Started) reply).started()).containsExactly(first.task());
     }
 
     @Test
     void providersInUseStayWithTheCluster() {
         worker("a", 4096);
-        lab.createService(spec(item("a", 0, 1)), definition(), 1);
-        Reply reply = lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("b"), List.of()));
+        fixture.createService(spec(item("a", 0, 1)), definition(), 1);
+        Reply reply =
+                fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("b"), List.of()));
         assertThat(reply).isInstanceOf(Reply.Refused.class);
         assertThat(((Reply.Refused) reply).cause()).isEqualTo(Reply.Cause.RESOURCE_IN_USE);
-        assertThat(lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("a"), List.of())))
+        assertThat(fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("a"), List.of())))
                 .isInstanceOf(Reply.Done.class);
     }
 
@@ -214,23 +218,23 @@ class StrategyTest {
             worker(name, 65_536);
         }
         CapacityProviderStrategyItem[] items = {
-            item("a", lab.random.nextInt(4), lab.random.nextInt(3)),
-            item("b", 0, 1 + lab.random.nextInt(4)),
-            item("c", 0, lab.random.nextInt(4))
+            item("a", fixture.random.nextInt(4), fixture.random.nextInt(3)),
+            item("b", 0, 1 + fixture.random.nextInt(4)),
+            item("c", 0, fixture.random.nextInt(4))
         };
-        lab.createService(spec(items), definition(), lab.random.nextInt(12));
+        fixture.createService(spec(items), definition(), fixture.random.nextInt(12));
         for (int i = 0; i < 8; i++) {
-            crew.converge();
-            int desired = lab.service().desiredCount();
+            driver.converge();
+            int desired = fixture.service().desiredCount();
             Map<String, Long> expected = new TreeMap<>();
             Split.beginning(List.of(items), List.of())
                     .next(desired)
                     .forEach((provider, tasks) -> expected.put(provider, (long) tasks));
             assertThat(shares()).as("of %d", desired).isEqualTo(expected);
-            lab.updateService(
-                    lab.random.nextInt(4) == 0 ? definition() : same(),
-                    lab.random.nextInt(12),
-                    lab.random.nextInt(4) == 0);
+            fixture.updateService(
+                    fixture.random.nextInt(4) == 0 ? definition() : same(),
+                    fixture.random.nextInt(12),
+                    fixture.random.nextInt(4) == 0);
         }
     }
 }

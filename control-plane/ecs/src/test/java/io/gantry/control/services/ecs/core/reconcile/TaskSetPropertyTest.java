@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -33,10 +33,10 @@ class TaskSetPropertyTest {
         var run = new Run(seed);
         for (int i = 0; i < STEPS; i++) {
             run.step();
-            Audit.check(run.lab.state());
+            StateInvariants.check(run.fixture.state());
         }
         run.calmDown();
-        Service service = run.lab.service();
+        Service service = run.fixture.service();
         for (Deployment each : service.deployments()) {
             assertThat(each.set()).matches(set -> set != null && set.steady());
             assertThat(each.running()).isEqualTo(each.desired());
@@ -60,24 +60,24 @@ class TaskSetPropertyTest {
         for (int i = 0; i < STEPS / 4; i++) {
             run.step();
         }
-        return run.lab.state();
+        return run.fixture.state();
     }
 
     private static final class Run {
-        final Lab lab;
-        private final Sets sets;
+        final CoreFixture fixture;
+        private final TaskSetDriver sets;
         private final Random random;
         private final List<TaskDefinitionKey> definitions = new ArrayList<>();
         private final List<WorkerId> workers = new ArrayList<>();
 
         Run(long seed) {
-            lab = new Lab(seed);
-            sets = new Sets(lab);
-            random = lab.random;
-            definitions.add(lab.definition("a", Lab.SMALL));
-            definitions.add(lab.definition("b", Lab.SMALL));
+            fixture = new CoreFixture(seed);
+            sets = new TaskSetDriver(fixture);
+            random = fixture.random;
+            definitions.add(fixture.definition("a", CoreFixture.SMALL));
+            definitions.add(fixture.definition("b", CoreFixture.SMALL));
             for (int i = 0; i < 4; i++) {
-                workers.add(lab.worker(32_768, 32_768, Map.of("ecs.availability-zone", "z" + i % 2)));
+                workers.add(fixture.worker(32_768, 32_768, Map.of("ecs.availability-zone", "z" + i % 2)));
             }
             sets.service(8);
         }
@@ -87,7 +87,7 @@ class TaskSetPropertyTest {
         }
 
         private long anySet() {
-            List<Deployment> all = lab.service().deployments();
+            List<Deployment> all = fixture.service().deployments();
             return all.isEmpty() ? 1 : any(all).number();
         }
 
@@ -95,38 +95,38 @@ class TaskSetPropertyTest {
             switch (random.nextInt(16)) {
                 case 0 -> sets.tryCreate(any(definitions), random.nextInt(101), null);
                 case 1 -> sets.scale(anySet(), random.nextInt(1_001) / 10.0);
-                case 2 -> sets.lead(anySet());
+                case 2 -> sets.makePrimary(anySet());
                 case 3 -> sets.delete(anySet(), random.nextBoolean());
-                case 4 -> sets.desire(random.nextInt(12));
+                case 4 -> sets.setDesiredCount(random.nextInt(12));
                 case 5 -> moveMachine();
                 case 6 -> stopSome();
-                case 7 -> lab.pass(Duration.ofSeconds(random.nextInt(60)));
-                case 8, 9, 10 -> obey(false);
+                case 7 -> fixture.pass(Duration.ofSeconds(random.nextInt(60)));
+                case 8, 9, 10 -> runAgents(false);
                 default -> plan();
             }
         }
 
         private void moveMachine() {
-            lab.apply(new InstanceCommand.SetWorkerStatus(
+            fixture.apply(new InstanceCommand.SetWorkerStatus(
                     List.of(any(workers)), random.nextBoolean() ? Worker.Status.ACTIVE : Worker.Status.DRAINING));
         }
 
         private void stopSome() {
-            lab.state()
-                    .aliveOf(Lab.WEB)
+            fixture.state()
+                    .aliveOf(CoreFixture.WEB)
                     .filter(_ -> random.nextInt(5) == 0)
                     .map(Task::id)
                     .toList()
-                    .forEach(id -> lab.apply(new TaskCommand.StopTask(id, "UserInitiated", "enough")));
+                    .forEach(id -> fixture.apply(new TaskCommand.StopTask(id, "UserInitiated", "enough")));
         }
 
-        private void obey(boolean succeed) {
-            lab.state()
-                    .aliveOf(Lab.WEB)
+        private void runAgents(boolean succeed) {
+            fixture.state()
+                    .aliveOf(CoreFixture.WEB)
                     .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                     .filter(_ -> succeed || random.nextBoolean())
                     .toList()
-                    .forEach(task -> lab.observe(
+                    .forEach(task -> fixture.observe(
                             task.id(),
                             task.wanted() && (succeed || random.nextInt(6) > 0) ? Status.RUNNING : Status.STOPPED,
                             task.wanted() ? null : 143));
@@ -134,15 +134,15 @@ class TaskSetPropertyTest {
 
         /** Whether there was anything to do. No plan makes more of a set than it should have. */
         private boolean plan() {
-            ClusterState before = lab.state();
-            ServiceCommand.CommitPlan plan = Reconciler.next(before, lab.service(), lab.ids, random);
+            ClusterState before = fixture.state();
+            ServiceCommand.CommitPlan plan = Reconciler.next(before, fixture.service(), fixture.ids, random);
             if (plan == null) {
                 return false;
             }
-            lab.apply(plan);
-            for (Deployment each : lab.service().deployments()) {
-                Service lane = lab.service().lane(each);
-                ServiceTasks after = ServiceTasks.of(lab.state(), lane);
+            fixture.apply(plan);
+            for (Deployment each : fixture.service().deployments()) {
+                Service lane = fixture.service().lane(each);
+                ServiceTasks after = ServiceTasks.of(fixture.state(), lane);
                 int had = ServiceTasks.of(before, lane).viable().size();
                 assertThat(after.viable().size()).isLessThanOrEqualTo(Math.max(had, each.desired()));
                 assertThat(after.alive())
@@ -153,14 +153,14 @@ class TaskSetPropertyTest {
         }
 
         void calmDown() {
-            lab.apply(new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
-            lab.pass(Duration.ofMinutes(20));
+            fixture.apply(new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
+            fixture.pass(Duration.ofMinutes(20));
             int quiet = 0;
             for (int i = 0; i < 300 && quiet < 6; i++) {
                 boolean planned = plan();
-                obey(true);
-                lab.pass(Duration.ofSeconds(10));
-                Audit.check(lab.state());
+                runAgents(true);
+                fixture.pass(Duration.ofSeconds(10));
+                StateInvariants.check(fixture.state());
                 quiet = planned ? 0 : quiet + 1;
             }
             assertThat(quiet).as("converged").isEqualTo(6);

@@ -8,7 +8,7 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -34,12 +34,12 @@ import software.amazon.awssdk.services.ecs.model.CapacityProvider;
 class TaskSetTest {
     private static final String PROVIDER = "gantry.capacity-provider";
 
-    private final Lab lab = new Lab(7);
-    private final TaskDefinitionKey first = lab.definition("app", Lab.SMALL);
-    private final TaskDefinitionKey second = lab.definition("app", Lab.SMALL);
-    private final WorkerId worker = lab.worker(8192, 8192, Map.of());
-    private final Crew crew = new Crew(lab);
-    private final Sets sets = new Sets(lab);
+    private final CoreFixture fixture = new CoreFixture(7);
+    private final TaskDefinitionKey first = fixture.definition("app", CoreFixture.SMALL);
+    private final TaskDefinitionKey second = fixture.definition("app", CoreFixture.SMALL);
+    private final WorkerId worker = fixture.worker(8192, 8192, Map.of());
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private final TaskSetDriver sets = new TaskSetDriver(fixture);
 
     @BeforeEach
     void createService() {
@@ -47,14 +47,14 @@ class TaskSetTest {
     }
 
     private List<Task> alive(long set) {
-        return lab.state()
-                .aliveOf(Lab.WEB)
+        return fixture.state()
+                .aliveOf(CoreFixture.WEB)
                 .filter(task -> task.deployment() == set && task.wanted())
                 .toList();
     }
 
     private List<String> said() {
-        return lab.service().events().stream().map(Service.Event::message).toList();
+        return fixture.service().events().stream().map(Service.Event::message).toList();
     }
 
     @ParameterizedTest
@@ -83,9 +83,9 @@ class TaskSetTest {
 
     @Test
     void aServiceWithoutSetsRunsNothingAndIsNeverSteady() {
-        crew.converge();
-        assertThat(lab.state().aliveOf(Lab.WEB)).isEmpty();
-        assertThat(lab.service().steady()).isFalse();
+        driver.converge();
+        assertThat(fixture.state().aliveOf(CoreFixture.WEB)).isEmpty();
+        assertThat(fixture.service().steady()).isFalse();
         assertThat(said()).isEmpty();
     }
 
@@ -93,7 +93,7 @@ class TaskSetTest {
     void eachSetRunsItsOwnShareOfItsOwnDefinition() {
         long blue = sets.create(first, 100);
         long green = sets.create(second, 25);
-        crew.converge();
+        driver.converge();
         assertThat(alive(blue))
                 .hasSize(10)
                 .allMatch(task -> task.taskDefinition().equals(first));
@@ -114,35 +114,35 @@ class TaskSetTest {
     void aNewSetIsStabilizingEvenIfItWantsNothing() {
         long set = sets.create(first, 0);
         assertThat(sets.of(set).steady()).isFalse();
-        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(lab.state().nowMillis());
-        lab.pass(Duration.ofSeconds(1));
+        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(fixture.state().nowMillis());
+        fixture.pass(Duration.ofSeconds(1));
         assertThat(sets.of(set).steady()).isTrue();
-        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(lab.state().nowMillis());
+        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(fixture.state().nowMillis());
     }
 
     @Test
     void theTimeOfTheStabilityIsThatOfItsLastChange() {
         long set = sets.create(first, 20);
-        crew.converge();
+        driver.converge();
         long since = sets.of(set).stabilityAtMillis();
-        lab.pass(Duration.ofMinutes(5));
+        fixture.pass(Duration.ofMinutes(5));
         assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(since);
         sets.scale(set, 30);
         assertThat(sets.of(set).steady()).isFalse();
-        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(lab.state().nowMillis());
+        assertThat(sets.of(set).stabilityAtMillis()).isEqualTo(fixture.state().nowMillis());
     }
 
     @Test
     void aTaskWithoutHealthChecksIsWellAsSoonAsItRuns() {
         long set = sets.create(first, 10);
-        crew.reconcile();
-        crew.obey();
-        lab.pass(Duration.ofSeconds(1));
+        driver.reconcile();
+        driver.runAgents();
+        fixture.pass(Duration.ofSeconds(1));
         assertThat(sets.of(set).steady()).isTrue();
     }
 
     private void health(Task task, Task.Health health) {
-        lab.report(
+        fixture.report(
                 task.id(),
                 Status.RUNNING,
                 null,
@@ -156,8 +156,8 @@ class TaskSetTest {
                 .containerDefinitions(
                         c -> c.name("main").image("busybox").essential(true).healthCheck(h -> h.command("true")))
                 .build();
-        long set = sets.create(lab.definition(checked, Lab.SMALL), 10);
-        crew.reconcile();
+        long set = sets.create(fixture.definition(checked, CoreFixture.SMALL), 10);
+        driver.reconcile();
         Task task = alive(set).getFirst();
         health(task, Task.Health.UNKNOWN);
         assertThat(running(set)).isEqualTo(1);
@@ -166,25 +166,25 @@ class TaskSetTest {
         assertThat(sets.of(set).steady()).isTrue();
         health(task, Task.Health.UNHEALTHY);
         assertThat(sets.of(set).steady()).isFalse();
-        crew.reconcile();
+        driver.reconcile();
         assertThat(alive(set)).as("a replacement comes first").hasSize(2);
     }
 
     @Test
     void whatIsLostWithAMachineIsReplacedInItsSet() {
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
-        lab.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 30_000, false)));
-        WorkerId leased = lab.worker(8192, 8192, Map.of("gantry.capability.lease", ""));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
+        fixture.apply(new Command.SetPolicy(new Policy(3_600_000, 15_000, 30_000, false)));
+        WorkerId leased = fixture.worker(8192, 8192, Map.of("gantry.capability.lease", ""));
         long set = sets.create(first, 30);
         long other = sets.create(second, 20);
-        crew.converge();
-        assertThat(lab.state().aliveOn(leased)).hasSize(5);
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.ACTIVE));
-        long session = lab.machine(leased).session();
-        lab.apply(new InstanceCommand.DisconnectWorker(leased, session, 60_000));
-        lab.apply(new InstanceCommand.LoseWorker(leased, session, 60_000));
+        driver.converge();
+        assertThat(fixture.state().aliveOn(leased)).hasSize(5);
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.ACTIVE));
+        long session = fixture.machine(leased).session();
+        fixture.apply(new InstanceCommand.DisconnectWorker(leased, session, 60_000));
+        fixture.apply(new InstanceCommand.LoseWorker(leased, session, 60_000));
         assertThat(sets.of(set).steady()).isFalse();
-        crew.converge();
+        driver.converge();
         assertThat(alive(set)).hasSize(3).allMatch(task -> task.worker().equals(worker));
         assertThat(alive(other)).hasSize(2).allMatch(task -> task.worker().equals(worker));
         assertThat(sets.of(set).steady()).isTrue();
@@ -194,21 +194,21 @@ class TaskSetTest {
     void scaleAndDesiredCountChangeOnlyWhatFollowsFromThem() {
         long blue = sets.create(first, 50);
         long green = sets.create(second, 10);
-        crew.converge();
+        driver.converge();
         sets.scale(blue, 100);
-        crew.converge();
+        driver.converge();
         assertThat(alive(blue)).hasSize(10);
         assertThat(alive(green)).hasSize(1);
-        sets.desire(20);
-        crew.converge();
+        sets.setDesiredCount(20);
+        driver.converge();
         assertThat(alive(blue)).hasSize(20);
         assertThat(alive(green)).hasSize(2);
-        sets.desire(3);
-        crew.converge();
+        sets.setDesiredCount(3);
+        driver.converge();
         assertThat(alive(blue)).hasSize(3);
         assertThat(alive(green)).hasSize(1);
         sets.scale(green, 0);
-        crew.converge();
+        driver.converge();
         assertThat(alive(green)).isEmpty();
         assertThat(sets.of(green).steady()).isTrue();
     }
@@ -217,13 +217,13 @@ class TaskSetTest {
     void theSetThatServesGivesTheServiceWhatItHas() {
         long blue = sets.create(first, 100);
         long green = sets.create(second, 100);
-        sets.lead(blue);
-        assertThat(lab.service().spec().taskDefinition()).isEqualTo(first.toString());
-        sets.lead(green);
-        assertThat(lab.service().spec().taskDefinition()).isEqualTo(second.toString());
+        sets.makePrimary(blue);
+        assertThat(fixture.service().spec().taskDefinition()).isEqualTo(first.toString());
+        sets.makePrimary(green);
+        assertThat(fixture.service().spec().taskDefinition()).isEqualTo(second.toString());
         assertThat(sets.of(green).status()).isEqualTo(TaskSet.Status.PRIMARY);
         assertThat(sets.of(blue).status()).isEqualTo(TaskSet.Status.ACTIVE);
-        crew.converge();
+        driver.converge();
         assertThat(alive(blue)).as("nothing moves by that").hasSize(10);
     }
 
@@ -231,18 +231,18 @@ class TaskSetTest {
     void aDeletedSetDrainsAndGoes() {
         long blue = sets.create(first, 100);
         long green = sets.create(second, 100);
-        sets.lead(green);
-        crew.converge();
+        sets.makePrimary(green);
+        driver.converge();
         assertThat(sets.delete(blue, false)).isInstanceOf(Reply.Refused.class);
         assertThat(sets.delete(blue, true)).isInstanceOf(Reply.Done.class);
         assertThat(sets.of(blue).draining()).isTrue();
         assertThat(sets.of(blue).steady()).isFalse();
-        assertThat(lab.service().deployment(blue))
+        assertThat(fixture.service().deployment(blue))
                 .extracting(Deployment::desired)
                 .isEqualTo(0);
         assertThat(sets.delete(blue, true)).as("once more").isInstanceOf(Reply.Done.class);
-        crew.converge();
-        assertThat(lab.service().deployment(blue)).isNull();
+        driver.converge();
+        assertThat(fixture.service().deployment(blue)).isNull();
         assertThat(alive(green)).hasSize(10);
         assertThat(refusal(sets.delete(blue, true)).cause()).isEqualTo(Cause.TASK_SET_NOT_FOUND);
         assertThat(refusal(sets.delete(green, true)).message()).isEqualTo("Primary TaskSet cannot be deleted");
@@ -253,17 +253,17 @@ class TaskSetTest {
         long set = sets.create(first, 0);
         sets.delete(set, false);
         assertThat(sets.of(set).draining()).isTrue();
-        lab.pass(Duration.ofSeconds(1));
-        assertThat(lab.service().deployments()).isEmpty();
+        fixture.pass(Duration.ofSeconds(1));
+        assertThat(fixture.service().deployments()).isEmpty();
     }
 
     @Test
     void aSetThatIsBeingDeletedTakesNoOrders() {
         long set = sets.create(first, 100);
-        crew.converge();
+        driver.converge();
         sets.delete(set, true);
         assertThat(refusal(sets.scale(set, 10)).cause()).isEqualTo(Cause.INVALID_PARAMETER);
-        assertThat(refusal(sets.lead(set)).cause()).isEqualTo(Cause.INVALID_PARAMETER);
+        assertThat(refusal(sets.makePrimary(set)).cause()).isEqualTo(Cause.INVALID_PARAMETER);
     }
 
     @Test
@@ -281,47 +281,47 @@ class TaskSetTest {
         var token = new Token("CreateTaskSet/demo/web", "t");
         Reply made = sets.tryCreate(first, 10, token);
         assertThat(sets.tryCreate(first, 10, token)).isEqualTo(made);
-        assertThat(lab.service().deployments()).hasSize(1);
+        assertThat(fixture.service().deployments()).hasSize(1);
         assertThat(refusal(sets.tryCreate(first, 20, token)).cause()).isEqualTo(Cause.INVALID_PARAMETER);
-        lab.pass(Duration.ofHours(25));
+        fixture.pass(Duration.ofHours(25));
         assertThat(sets.tryCreate(first, 20, token)).isNotEqualTo(made);
     }
 
     @Test
     void aRepeatedCallMakesOneSet() {
         var call = new Token("call/CreateTaskSet/AKIA", "id");
-        Reply made = lab.apply(new Command.Idempotent(call, sets.creation(first, 10, null)));
-        assertThat(lab.apply(new Command.Idempotent(call, sets.creation(first, 10, null))))
+        Reply made = fixture.apply(new Command.Idempotent(call, sets.creation(first, 10, null)));
+        assertThat(fixture.apply(new Command.Idempotent(call, sets.creation(first, 10, null))))
                 .isEqualTo(made);
-        assertThat(lab.service().deployments()).hasSize(1);
+        assertThat(fixture.service().deployments()).hasSize(1);
     }
 
     @Test
     void aDrainingMachineUnsettlesItsSetsUntilTheirTasksAreElsewhere() {
         long blue = sets.create(first, 50);
-        crew.converge();
-        WorkerId other = lab.worker(8192, 8192, Map.of());
+        driver.converge();
+        WorkerId other = fixture.worker(8192, 8192, Map.of());
         long green = sets.create(second, 50);
-        crew.converge();
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
+        driver.converge();
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
         assertThat(sets.of(blue).steady()).isFalse();
         int least = 5;
         for (int i = 0; i < 60; i++) {
-            crew.reconcile();
-            crew.obey();
-            lab.pass(Duration.ofSeconds(5));
+            driver.reconcile();
+            driver.runAgents();
+            fixture.pass(Duration.ofSeconds(5));
             least = Math.min(least, (int) running(blue));
         }
         assertThat(least).as("replaced before they are stopped").isEqualTo(5);
-        assertThat(lab.state().aliveOn(worker)).isEmpty();
+        assertThat(fixture.state().aliveOn(worker)).isEmpty();
         assertThat(alive(blue)).hasSize(5).allMatch(task -> task.worker().equals(other));
         assertThat(alive(green)).hasSize(5);
         assertThat(sets.of(blue).steady()).isTrue();
     }
 
     private long running(long set) {
-        return lab.state()
-                .aliveOf(Lab.WEB)
+        return fixture.state()
+                .aliveOf(CoreFixture.WEB)
                 .filter(task -> task.deployment() == set && task.last() == Status.RUNNING)
                 .count();
     }
@@ -329,108 +329,109 @@ class TaskSetTest {
     @Test
     void aSetThatCannotStartDoesNotHoldUpTheOthers() {
         long broken = sets.create(second, 100);
-        crew.breaks(second);
+        driver.breakDefinition(second);
         long sound = sets.create(first, 100);
         for (int i = 0; i < 20; i++) {
-            crew.reconcile();
-            crew.obey();
-            lab.pass(Duration.ofSeconds(10));
+            driver.reconcile();
+            driver.runAgents();
+            fixture.pass(Duration.ofSeconds(10));
         }
         assertThat(running(sound)).isEqualTo(10);
         assertThat(sets.of(sound).steady()).isTrue();
         assertThat(sets.of(broken).steady()).isFalse();
-        assertThat(lab.service().deployment(broken))
+        assertThat(fixture.service().deployment(broken))
                 .matches(each -> each != null && each.notBeforeMillis() > 0, "throttled alone");
     }
 
     @Test
     void setsHaveTheirOwnCapacity() {
-        lab.apply(new ClusterCommand.CreateCapacityProvider(
+        fixture.apply(new ClusterCommand.CreateCapacityProvider(
                 CapacityProvider.builder().name("pool").build()));
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("pool"), List.of()));
-        WorkerId pooled = lab.worker(8192, 8192, Map.of(PROVIDER, "pool"));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("pool"), List.of()));
+        WorkerId pooled = fixture.worker(8192, 8192, Map.of(PROVIDER, "pool"));
         long set = sets.create(
                 first,
                 spec -> spec.launchType((String) null)
                         .capacityProviderStrategy(
                                 s -> s.capacityProvider("pool").weight(1)));
-        crew.converge();
+        driver.converge();
         assertThat(alive(set)).hasSize(10).allMatch(task -> task.worker().equals(pooled));
         assertThat(alive(set)).allMatch(task -> "pool".equals(task.provision().provider()));
-        Reply removed = lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of(), List.of()));
+        Reply removed = fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of(), List.of()));
         assertThat(refusal(removed).cause()).isEqualTo(Cause.RESOURCE_IN_USE);
-        Reply unknown = lab.apply(
+        Reply unknown = fixture.apply(
                 sets.creation(first, null, spec -> spec.capacityProviderStrategy(s -> s.capacityProvider("x"))));
         assertThat(refusal(unknown).cause()).isEqualTo(Cause.INVALID_PARAMETER);
     }
 
     @Test
     void zonesOfASetAreBalanced() {
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
-        WorkerId a = lab.worker(8192, 8192, Map.of("ecs.availability-zone", "a"));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
+        WorkerId a = fixture.worker(8192, 8192, Map.of("ecs.availability-zone", "a"));
         sets.rebalance();
         long set = sets.create(first, 40);
-        crew.converge();
-        assertThat(lab.state().aliveOn(a)).hasSize(4);
-        WorkerId b = lab.worker(8192, 8192, Map.of("ecs.availability-zone", "b"));
-        lab.pass(Duration.ofSeconds(15));
-        crew.converge();
-        assertThat(lab.state().aliveOn(a)).hasSize(2);
-        assertThat(lab.state().aliveOn(b)).hasSize(2);
+        driver.converge();
+        assertThat(fixture.state().aliveOn(a)).hasSize(4);
+        WorkerId b = fixture.worker(8192, 8192, Map.of("ecs.availability-zone", "b"));
+        fixture.pass(Duration.ofSeconds(15));
+        driver.converge();
+        assertThat(fixture.state().aliveOn(a)).hasSize(2);
+        assertThat(fixture.state().aliveOn(b)).hasSize(2);
         assertThat(sets.of(set).steady()).isTrue();
     }
 
     @Test
     void protectedTasksStayWhenTheirSetGoes() {
         long set = sets.create(first, 20);
-        crew.converge();
+        driver.converge();
         Task guarded = alive(set).getFirst();
-        lab.apply(new TaskCommand.ProtectTasks(List.of(guarded.id()), 600_000));
+        fixture.apply(new TaskCommand.ProtectTasks(List.of(guarded.id()), 600_000));
         sets.delete(set, true);
-        crew.converge();
+        driver.converge();
         assertThat(alive(set)).extracting(Task::id).containsExactly(guarded.id());
         assertThat(said())
                 .contains("service web was unable to reach steady state because task set (ecs-svc/"
                         + set
                         + ") was unable to scale in. Reason: The number of protected tasks"
                         + " are more than the desired count of tasks.");
-        lab.pass(Duration.ofMinutes(11));
-        crew.converge();
-        assertThat(lab.service().deployments()).isEmpty();
+        fixture.pass(Duration.ofMinutes(11));
+        driver.converge();
+        assertThat(fixture.service().deployments()).isEmpty();
     }
 
     @Test
     void aServiceIsDeletedWithItsSets() {
         long set = sets.create(first, 100);
-        sets.lead(set);
-        crew.converge();
-        sets.desire(0);
-        crew.converge();
-        assertThat(refusal(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, false)))
+        sets.makePrimary(set);
+        driver.converge();
+        sets.setDesiredCount(0);
+        driver.converge();
+        assertThat(refusal(fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, false)))
                         .message())
                 .isEqualTo("The service cannot be stopped while deployments are active.");
-        sets.desire(2);
-        crew.converge();
-        assertThat(lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true))).isInstanceOf(Reply.Done.class);
+        sets.setDesiredCount(2);
+        driver.converge();
+        assertThat(fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, true)))
+                .isInstanceOf(Reply.Done.class);
         assertThat(sets.of(set).draining()).isTrue();
         assertThat(refusal(sets.scale(set, 1)).cause()).isEqualTo(Cause.SERVICE_NOT_ACTIVE);
-        crew.converge();
-        assertThat(lab.service().status()).isEqualTo(Service.LifeStatus.INACTIVE);
-        assertThat(lab.service().deployments()).isEmpty();
+        driver.converge();
+        assertThat(fixture.service().status()).isEqualTo(Service.LifeStatus.INACTIVE);
+        assertThat(fixture.service().deployments()).isEmpty();
     }
 
     @Test
     void imagesOfSetsAreNotPinned() {
         long set = sets.create(first, 10);
-        crew.reconcile();
+        driver.reconcile();
         Task task = alive(set).getFirst();
         var digest = "sha256:" + "a".repeat(64);
-        lab.report(
+        fixture.report(
                 task.id(),
                 Status.PENDING,
                 null,
                 new TaskCommand.ContainerSeen("main", null, null, null, null, digest, null, null));
-        assertThat(lab.state().imageDigests(task)).isEmpty();
+        assertThat(fixture.state().imageDigests(task)).isEmpty();
     }
 
     private static Reply.Refused refusal(Reply reply) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -31,9 +31,9 @@ import software.amazon.awssdk.services.ecs.model.Service;
 
 /** Tests the rebalancing of services across Availability Zones. */
 class ZoneBalanceTest {
-    private final Lab lab = new Lab(9);
-    private final Crew crew = new Crew(lab);
-    private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(9);
+    private final ServiceDriver driver = new ServiceDriver(fixture);
+    private final TaskDefinitionKey web = fixture.definition("web", CoreFixture.SMALL);
 
     private WorkerId worker(String zone) {
         return worker(zone, Map.of());
@@ -42,7 +42,7 @@ class ZoneBalanceTest {
     private WorkerId worker(String zone, Map<String, String> more) {
         var attributes = new TreeMap<>(more);
         attributes.put("ecs.availability-zone", zone);
-        return lab.worker(8192, 8192, attributes);
+        return fixture.worker(8192, 8192, attributes);
     }
 
     private static Service.Builder spec(int maximum) {
@@ -55,11 +55,11 @@ class ZoneBalanceTest {
     }
 
     private String zone(Task task) {
-        return lab.machine(task.worker()).attributes().getOrDefault("ecs.availability-zone", "");
+        return fixture.machine(task.worker()).attributes().getOrDefault("ecs.availability-zone", "");
     }
 
     private Map<String, Long> zones() {
-        return crew.wanted().stream().collect(Collectors.groupingBy(this::zone, TreeMap::new, Collectors.counting()));
+        return driver.wanted().stream().collect(Collectors.groupingBy(this::zone, TreeMap::new, Collectors.counting()));
     }
 
     private long imbalance() {
@@ -68,25 +68,27 @@ class ZoneBalanceTest {
     }
 
     private List<String> events() {
-        return lab.service().events().reversed().stream().map(Event::message).toList();
+        return fixture.service().events().reversed().stream()
+                .map(Event::message)
+                .toList();
     }
 
     @ParameterizedTest
     @CsvSource({"6,200", "6,117", "5,150", "2,200", "9,200"})
     void aZoneThatReturnsGetsItsShareBackWithoutEverTooFewOrTooMany(int desired, int maximum) {
         worker("a");
-        lab.createService(spec(maximum).build(), web, desired);
-        crew.converge();
+        fixture.createService(spec(maximum).build(), web, desired);
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", (long) desired));
         worker("b");
-        crew.watchAnew();
-        crew.converge();
+        driver.resetBounds();
+        driver.converge();
         assertThat(imbalance()).isLessThanOrEqualTo(1);
-        assertThat(crew.wanted()).hasSize(desired);
-        assertThat(crew.fewestHealthy()).isGreaterThanOrEqualTo(desired);
-        assertThat(crew.mostAlive()).isLessThanOrEqualTo(lab.service().maximum());
-        assertThat(lab.service().deployments()).hasSize(1);
-        assertThat(crew.said()).contains("has reached a steady state");
+        assertThat(driver.wanted()).hasSize(desired);
+        assertThat(driver.minHealthy()).isGreaterThanOrEqualTo(desired);
+        assertThat(driver.maxAlive()).isLessThanOrEqualTo(fixture.service().maximum());
+        assertThat(fixture.service().deployments()).hasSize(1);
+        assertThat(driver.latestEvent()).contains("has reached a steady state");
     }
 
     @Test
@@ -94,9 +96,9 @@ class ZoneBalanceTest {
         for (int i = 0; i < 60; i++) {
             worker(List.of("a", "ab", "b").get(i % 3));
         }
-        String cluster = lab.machine(worker("a")).cluster();
+        String cluster = fixture.machine(worker("a")).cluster();
         var visits = new AtomicInteger();
-        assertThat(WorkerInZone.zones(lab.state(), cluster, "EC2", _ -> visits.incrementAndGet() > 0))
+        assertThat(WorkerInZone.zones(fixture.state(), cluster, "EC2", _ -> visits.incrementAndGet() > 0))
                 .containsExactly("a", "ab", "b");
         assertThat(visits).hasValue(3);
     }
@@ -104,10 +106,10 @@ class ZoneBalanceTest {
     @Test
     void whatHappensIsToldInTheWordsOfEcs() {
         worker("a");
-        lab.createService(spec(200).build(), web, 2);
-        crew.converge();
+        fixture.createService(spec(200).build(), web, 2);
+        driver.converge();
         worker("b");
-        crew.converge();
+        driver.converge();
         List<String> said = events();
         assertThat(said)
                 .anyMatch(text -> text.equals("service (web) is not AZ balanced with 2 tasks in a, 0"
@@ -120,11 +122,11 @@ class ZoneBalanceTest {
     @Test
     void threeZonesComeWithinOneTask() {
         worker("a");
-        lab.createService(spec(200).build(), web, 10);
-        crew.converge();
+        fixture.createService(spec(200).build(), web, 10);
+        driver.converge();
         worker("b");
         worker("c");
-        crew.converge();
+        driver.converge();
         assertThat(zones().values()).allMatch(count -> count == 3 || count == 4);
     }
 
@@ -132,14 +134,14 @@ class ZoneBalanceTest {
     void aZoneThatIsLostAndComesBackIsUsedAgain() {
         worker("a");
         WorkerId gone = worker("b");
-        lab.createService(spec(200).build(), web, 4);
-        crew.converge();
+        fixture.createService(spec(200).build(), web, 4);
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 2L, "b", 2L));
-        lab.apply(new InstanceCommand.DeregisterWorker(gone, true));
-        crew.converge();
+        fixture.apply(new InstanceCommand.DeregisterWorker(gone, true));
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 4L));
         worker("b");
-        crew.converge();
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 2L, "b", 2L));
     }
 
@@ -147,38 +149,38 @@ class ZoneBalanceTest {
     void drainingAndComingBackIsBalancedToo() {
         worker("a");
         WorkerId b = worker("b");
-        lab.createService(spec(200).build(), web, 4);
-        crew.converge();
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(b), Worker.Status.DRAINING));
-        crew.converge();
+        fixture.createService(spec(200).build(), web, 4);
+        driver.converge();
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(b), Worker.Status.DRAINING));
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 4L));
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(b), Worker.Status.ACTIVE));
-        lab.pass(Duration.ofSeconds(30));
-        crew.converge();
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(b), Worker.Status.ACTIVE));
+        fixture.pass(Duration.ofSeconds(30));
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 2L, "b", 2L));
     }
 
     @Test
     void withoutAskingNothingMoves() {
         worker("a");
-        lab.createService(web, 4, 100, 200);
-        crew.converge();
+        fixture.createService(web, 4, 100, 200);
+        driver.converge();
         worker("b");
-        crew.converge();
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 4L));
     }
 
     @Test
     void protectedTasksStayAndTheOthersBalanceWhatTheyCan() {
         worker("a");
-        lab.createService(spec(200).build(), web, 4);
-        crew.converge();
-        List<Task> all = crew.wanted();
-        lab.apply(
+        fixture.createService(spec(200).build(), web, 4);
+        driver.converge();
+        List<Task> all = driver.wanted();
+        fixture.apply(
                 new TaskCommand.ProtectTasks(all.stream().map(Task::id).limit(2).toList(), 7_200_000));
         worker("b");
-        crew.converge();
-        assertThat(crew.wanted()).contains(lab.task(all.getFirst().id()));
+        driver.converge();
+        assertThat(driver.wanted()).contains(fixture.task(all.getFirst().id()));
         assertThat(zones()).isEqualTo(Map.of("a", 2L, "b", 2L));
     }
 
@@ -186,10 +188,10 @@ class ZoneBalanceTest {
     void aZoneWithoutRoomIsComplainedOfOnce() {
         worker("a");
         var big = new Footprint(new Resources(1024, 128), List.of(), List.of());
-        lab.createService(spec(200).build(), lab.definition("big", big), 4);
-        crew.converge();
-        lab.worker(512, 8192, Map.of("ecs.availability-zone", "b"));
-        crew.converge();
+        fixture.createService(spec(200).build(), fixture.definition("big", big), 4);
+        driver.converge();
+        fixture.worker(512, 8192, Map.of("ecs.availability-zone", "b"));
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 4L));
         assertThat(events())
                 .filteredOn(text -> text.contains("unable to place"))
@@ -199,43 +201,43 @@ class ZoneBalanceTest {
     @Test
     void scalingInDuringBalanceEndsEven() {
         worker("a");
-        lab.createService(spec(200).build(), web, 6);
-        crew.converge();
+        fixture.createService(spec(200).build(), web, 6);
+        driver.converge();
         worker("b");
-        lab.pass(Duration.ofSeconds(10));
-        crew.reconcile();
-        crew.obey();
-        lab.updateService(web, 3, false);
-        crew.converge();
-        assertThat(crew.wanted()).hasSize(3);
+        fixture.pass(Duration.ofSeconds(10));
+        driver.reconcile();
+        driver.runAgents();
+        fixture.updateService(web, 3, false);
+        driver.converge();
+        assertThat(driver.wanted()).hasSize(3);
         assertThat(imbalance()).isLessThanOrEqualTo(1);
     }
 
     @Test
     void tasksThatDoNotRunYetGoBeforeThoseThatDo() {
         worker("a");
-        lab.createService(spec(200).build(), web, 4);
-        crew.converge();
-        List<Task> serving = crew.wanted();
+        fixture.createService(spec(200).build(), web, 4);
+        driver.converge();
+        List<Task> serving = driver.wanted();
         worker("b");
-        lab.updateService(web, 7, false);
-        crew.reconcile();
+        fixture.updateService(web, 7, false);
+        driver.reconcile();
         assertThat(zones()).isEqualTo(Map.of("a", 4L, "b", 3L));
-        lab.updateService(web, 4, false);
-        crew.reconcile();
-        assertThat(crew.wanted()).isEqualTo(serving);
+        fixture.updateService(web, 4, false);
+        driver.reconcile();
+        assertThat(driver.wanted()).isEqualTo(serving);
     }
 
     @Test
     void tasksOfEachProviderAreBalancedByThemselves() {
         for (String name : List.of("p", "q")) {
-            lab.apply(new ClusterCommand.CreateCapacityProvider(
+            fixture.apply(new ClusterCommand.CreateCapacityProvider(
                     CapacityProvider.builder().name(name).build()));
         }
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of("p", "q"), List.of()));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of("p", "q"), List.of()));
         worker("a", Map.of("gantry.capacity-provider", "p"));
         worker("b", Map.of("gantry.capacity-provider", "q"));
-        lab.createService(
+        fixture.createService(
                 spec(200)
                         .capacityProviderStrategy(
                                 CapacityProviderStrategyItem.builder()
@@ -249,10 +251,10 @@ class ZoneBalanceTest {
                         .build(),
                 web,
                 5);
-        crew.converge();
+        driver.converge();
         assertThat(zones()).as("nowhere else to go").isEqualTo(Map.of("a", 1L, "b", 4L));
         worker("a", Map.of("gantry.capacity-provider", "q"));
-        crew.converge();
+        driver.converge();
         assertThat(zones()).isEqualTo(Map.of("a", 3L, "b", 2L));
     }
 }

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.core.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.List;
@@ -13,19 +13,19 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 /** The tag {@code gantry:avoid}. */
 class AvoidTest {
-    private final Lab lab = new Lab(3);
-    private final WorkerId beside = lab.worker(4096, 512, Map.of());
-    private final WorkerId away = lab.worker(4096, 256, Map.of());
+    private final CoreFixture fixture = new CoreFixture(3);
+    private final WorkerId beside = fixture.worker(4096, 512, Map.of());
+    private final WorkerId away = fixture.worker(4096, 256, Map.of());
 
     private void occupy() {
-        TaskDefinitionKey batch = lab.definition("batch", Lab.SMALL);
-        lab.apply(lab.run(batch, beside, null));
+        TaskDefinitionKey batch = fixture.definition("batch", CoreFixture.SMALL);
+        fixture.apply(fixture.run(batch, beside, null));
     }
 
     private static Demand demand(int count, String... avoid) {
         return new Demand(
-                Lab.CLUSTER,
-                Lab.SMALL,
+                CoreFixture.CLUSTER,
+                CoreFixture.SMALL,
                 count,
                 "g",
                 List.of(),
@@ -40,20 +40,20 @@ class AvoidTest {
     @Test
     void machinesWithSuchTasksComeLastButAreUsed() {
         occupy();
-        Plan plan = Planner.plan(lab.state(), demand(4, "family:batch"), lab.random);
+        Plan plan = Planner.plan(fixture.state(), demand(4, "family:batch"), fixture.random);
         assertThat(plan.places()).containsExactly(away, away, beside, beside);
     }
 
     @Test
     void theirOwnGroupCanBeAvoidedToo() {
-        Plan plan = Planner.plan(lab.state(), demand(2, "g"), lab.random);
+        Plan plan = Planner.plan(fixture.state(), demand(2, "g"), fixture.random);
         assertThat(plan.places()).containsExactlyInAnyOrder(away, beside);
     }
 
     @Test
     void whyTellsWhoIsThere() {
         occupy();
-        Explanation explanation = Explanation.of(lab.state(), demand(1, "service:web", "family:batch"));
+        Explanation explanation = Explanation.of(fixture.state(), demand(1, "service:web", "family:batch"));
         assertThat(explanation.criteria()).containsExactly("avoid(service:web,family:batch)", "spread(instanceId)");
         assertThat(explanation.verdicts().getFirst().worker().id()).isEqualTo(away);
         assertThat(explanation.verdicts().getFirst().rates()).containsExactly("none here", "0 here");

@@ -7,7 +7,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ecs.api.task.TaskView;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import java.util.List;
@@ -17,12 +17,12 @@ import software.amazon.awssdk.services.ecs.model.Attribute;
 import software.amazon.awssdk.services.ecs.model.TaskManagedEBSVolumeConfiguration;
 
 class HostGuaranteesTest {
-    private final Lab lab = new Lab(1);
+    private final CoreFixture fixture = new CoreFixture(1);
     private final WorkerId plain = worker("gantry.capability.other");
     private final WorkerId encrypting = worker("gantry.capability.volume-encryption");
 
     private WorkerId worker(String capability) {
-        return lab.worker(
+        return fixture.worker(
                 4096, 4096, Map.of("gantry.capability.ebs", "", "gantry.ebs.capacity-gib", "9", capability, ""));
     }
 
@@ -31,21 +31,21 @@ class HostGuaranteesTest {
                 .sizeInGiB(1)
                 .encrypted(encrypted)
                 .build();
-        return Lab.SMALL.with(new TaskVolume("data", configuration, Map.of(), null, null));
+        return CoreFixture.SMALL.with(new TaskVolume("data", configuration, Map.of(), null, null));
     }
 
     private static Demand demand(Footprint footprint) {
-        return new Demand(Lab.CLUSTER, footprint, 1, "g", List.of(), List.of());
+        return new Demand(CoreFixture.CLUSTER, footprint, 1, "g", List.of(), List.of());
     }
 
     private void require(HostGuarantee... guarantees) {
-        lab.apply(new Command.SetPolicy(Policy.DEFAULT.withRequiredGuarantees(List.of(guarantees))));
+        fixture.apply(new Command.SetPolicy(Policy.DEFAULT.withRequiredGuarantees(List.of(guarantees))));
     }
 
     private List<String> attributesOfTaskOn(WorkerId worker, Footprint footprint) {
-        var task = lab.started(lab.apply(lab.run(lab.definition("db", footprint), worker, null)));
-        return new TaskView(lab.state())
-                .of(lab.task(task), false).attributes().stream()
+        var task = fixture.started(fixture.apply(fixture.run(fixture.definition("db", footprint), worker, null)));
+        return new TaskView(fixture.state())
+                .of(fixture.task(task), false).attributes().stream()
                         .map(Attribute::name)
                         .toList();
     }
@@ -58,7 +58,7 @@ class HostGuaranteesTest {
 
     @Test
     void aTaskRunsWithoutAGuaranteeAndSaysSo() {
-        lab.apply(new Command.RaiseLevel(3));
+        fixture.apply(new Command.RaiseLevel(3));
         assertThat(attributesOfTaskOn(plain, withVolume(true)))
                 .containsExactly("gantry.not-enforced.volume-encryption");
         assertThat(attributesOfTaskOn(plain, withVolume(false))).isEmpty();
@@ -68,7 +68,7 @@ class HostGuaranteesTest {
     @Test
     void aRequiredGuaranteeExcludesTheWorkersThatLackItByName() {
         require(HostGuarantee.values());
-        var verdicts = Explanation.of(lab.state(), demand(withVolume(true))).verdicts();
+        var verdicts = Explanation.of(fixture.state(), demand(withVolume(true))).verdicts();
         assertThat(verdicts.getFirst().worker().id()).isEqualTo(encrypting);
         assertThat(verdicts.getFirst().against()).isEmpty();
         assertThat(verdicts.getLast().against())
@@ -79,27 +79,27 @@ class HostGuaranteesTest {
     @Test
     void aTaskThatDoesNotAskForARequiredGuaranteeRunsAnywhere() {
         require(HostGuarantee.values());
-        assertThat(Planner.at(lab.state(), demand(withVolume(false)), List.of(plain))
+        assertThat(Planner.at(fixture.state(), demand(withVolume(false)), List.of(plain))
                         .places())
                 .containsExactly(plain);
     }
 
     @Test
     void applyRejectsAPlanFromBeforeTheRequirement() {
-        var run = lab.run(lab.definition("db", withVolume(true)), plain, null);
+        var run = fixture.run(fixture.definition("db", withVolume(true)), plain, null);
         require(HostGuarantee.VOLUME_ENCRYPTION);
-        lab.apply(run);
-        assertThat(lab.state().tasks().size()).isZero();
+        fixture.apply(run);
+        assertThat(fixture.state().tasks().size()).isZero();
     }
 
     @Test
     void onlyFargateTasksAskForALimitOfEphemeralStorage() {
         require(HostGuarantee.EPHEMERAL_STORAGE);
-        var limiting = lab.machine(worker("gantry.capability.ephemeral-storage"));
-        var fargate = new HostGuarantees(lab.state(), "FARGATE", Lab.SMALL);
+        var limiting = fixture.machine(worker("gantry.capability.ephemeral-storage"));
+        var fargate = new HostGuarantees(fixture.state(), "FARGATE", CoreFixture.SMALL);
         assertThat(fargate.refusal(limiting)).isNull();
-        assertThat(fargate.refusal(lab.machine(plain))).isEqualTo(Refusal.Reason.EPHEMERAL_STORAGE);
-        assertThat(new HostGuarantees(lab.state(), "EC2", Lab.SMALL).refusal(lab.machine(plain)))
+        assertThat(fargate.refusal(fixture.machine(plain))).isEqualTo(Refusal.Reason.EPHEMERAL_STORAGE);
+        assertThat(new HostGuarantees(fixture.state(), "EC2", CoreFixture.SMALL).refusal(fixture.machine(plain)))
                 .isNull();
     }
 }

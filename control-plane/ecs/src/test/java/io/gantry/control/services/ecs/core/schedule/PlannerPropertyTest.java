@@ -8,7 +8,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
@@ -36,18 +36,18 @@ class PlannerPropertyTest {
     void everyPlanKeepsToRoomAndConstraintsAndIsTheSameForTheSameSeed(long seed) {
         var random = new Random(seed);
         for (int i = 0; i < 60; i++) {
-            Lab lab = cluster(random);
+            CoreFixture fixture = cluster(random);
             Demand demand = demand(random);
-            Plan plan = Planner.plan(lab.state(), demand, new Random(i));
-            assertThat(Planner.plan(lab.state(), demand, new Random(i))).isEqualTo(plan);
+            Plan plan = Planner.plan(fixture.state(), demand, new Random(i));
+            assertThat(Planner.plan(fixture.state(), demand, new Random(i))).isEqualTo(plan);
             assertThat(plan.places().size() + plan.unplaced()).isEqualTo(demand.count());
-            check(lab, demand, plan);
+            check(fixture, demand, plan);
         }
     }
 
-    private static Lab cluster(Random random) {
-        var lab = new Lab(random.nextLong());
-        var other = lab.definition("other", Lab.SMALL);
+    private static CoreFixture cluster(Random random) {
+        var fixture = new CoreFixture(random.nextLong());
+        var other = fixture.definition("other", CoreFixture.SMALL);
         int workers = random.nextInt(12);
         for (int i = 0; i < workers; i++) {
             Map<String, String> attributes = new TreeMap<>();
@@ -55,12 +55,12 @@ class PlannerPropertyTest {
                 attributes.put(ZONE, "" + (char) ('a' + random.nextInt(3)));
             }
             attributes.put("rack", "r" + random.nextInt(4));
-            WorkerId worker = lab.worker(512 * (1 + random.nextInt(4)), 256 * (1 + random.nextInt(4)), attributes);
+            WorkerId worker = fixture.worker(512 * (1 + random.nextInt(4)), 256 * (1 + random.nextInt(4)), attributes);
             if (random.nextInt(3) == 0) {
-                lab.apply(lab.run(other, worker, null));
+                fixture.apply(fixture.run(other, worker, null));
             }
         }
-        return lab;
+        return fixture;
     }
 
     private static Demand demand(Random random) {
@@ -88,14 +88,14 @@ class PlannerPropertyTest {
         }
         List<HostPort> ports = random.nextInt(4) == 0 ? List.of(HostPort.tcp(80)) : List.of();
         var footprint = new Footprint(new Resources(random.nextInt(300), random.nextInt(300)), ports, List.of());
-        return new Demand(Lab.CLUSTER, footprint, 1 + random.nextInt(20), "g", constraints, strategies);
+        return new Demand(CoreFixture.CLUSTER, footprint, 1 + random.nextInt(20), "g", constraints, strategies);
     }
 
     /** Step by step: each place was allowed when it was chosen, and nothing else was left. */
-    private static void check(Lab lab, Demand demand, Plan plan) {
-        var filter = new Filter(lab.state(), demand);
+    private static void check(CoreFixture fixture, Demand demand, Plan plan) {
+        var filter = new Filter(fixture.state(), demand);
         Map<WorkerId, Worker> workers = new TreeMap<>();
-        lab.state().workers().forEach(workers::put);
+        fixture.state().workers().forEach(workers::put);
         for (WorkerId place : plan.places()) {
             Worker chosen = Check.present(workers.get(place), place);
             assertThat(filter.refusal(chosen)).isNull();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.time.Duration;
@@ -17,30 +17,30 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.PlacementStrategy;
 
 class ScaleInTest {
-    private final Lab lab = new Lab(5);
-    private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
     private final List<Task> tasks = new ArrayList<>();
 
     private WorkerId worker(int memoryMib, String zone) {
-        return lab.worker(4096, memoryMib, Map.of("ecs.availability-zone", zone));
+        return fixture.worker(4096, memoryMib, Map.of("ecs.availability-zone", zone));
     }
 
     private TaskId run(WorkerId worker) {
-        lab.time.advance(Duration.ofMillis(1));
-        TaskId id = lab.started(lab.apply(lab.run(app, worker, null)));
-        tasks.add(lab.task(id));
+        fixture.time.advance(Duration.ofMillis(1));
+        TaskId id = fixture.started(fixture.apply(fixture.run(app, worker, null)));
+        tasks.add(fixture.task(id));
         return id;
     }
 
     private List<WorkerId> order(PlacementStrategy... strategies) {
         return ScaleIn.order(
-                        lab.state(),
+                        fixture.state(),
                         tasks,
                         tasks,
                         Comparator.comparingInt(task -> 0),
                         List.of(strategies),
                         List.of(),
-                        lab.random)
+                        fixture.random)
                 .stream()
                 .map(Task::worker)
                 .toList();
@@ -71,13 +71,13 @@ class ScaleInTest {
         TaskId old = run(only);
         TaskId young = run(only);
         assertThat(ScaleIn.order(
-                        lab.state(),
+                        fixture.state(),
                         tasks,
                         tasks,
                         Comparator.comparingInt(task -> 0),
                         List.of(),
                         List.of(),
-                        lab.random))
+                        fixture.random))
                 .extracting(Task::id)
                 .containsExactly(young, old);
     }
@@ -100,13 +100,13 @@ class ScaleInTest {
         run(crowded);
         TaskId urgent = run(lonely);
         assertThat(ScaleIn.order(
-                                lab.state(),
+                                fixture.state(),
                                 tasks,
                                 tasks,
                                 Comparator.comparing(task -> !task.id().equals(urgent)),
                                 List.of(),
                                 List.of(),
-                                lab.random)
+                                fixture.random)
                         .getFirst()
                         .id())
                 .isEqualTo(urgent);

@@ -6,8 +6,8 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.schedule.Demand;
@@ -30,14 +30,14 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 class GpusTest {
-    private final Lab lab = new Lab(5);
-    private final WorkerId worker = lab.worker(4096, 4096, Map.of(), List.of("b", "a", "c"));
+    private final CoreFixture fixture = new CoreFixture(5);
+    private final WorkerId worker = fixture.worker(4096, 4096, Map.of(), List.of("b", "a", "c"));
 
     /** A definition of containers main, c1, c2 and so on that need so many GPUs each. */
-    static TaskDefinitionKey definition(Lab lab, String family, int... counts) {
+    static TaskDefinitionKey definition(CoreFixture fixture, String family, int... counts) {
         TaskDefinition definition = definition(family, counts);
         int all = Arrays.stream(counts).sum();
-        return lab.definition(definition, new Footprint(new Resources(16, 16), List.of(), List.of(), all));
+        return fixture.definition(definition, new Footprint(new Resources(16, 16), List.of(), List.of(), all));
     }
 
     private static TaskDefinition definition(String family, int... counts) {
@@ -64,47 +64,47 @@ class GpusTest {
     }
 
     private TaskId run(TaskDefinitionKey definition) {
-        return lab.started(lab.apply(lab.run(definition, worker, null)));
+        return fixture.started(fixture.apply(fixture.run(definition, worker, null)));
     }
 
     private List<TaskId> refused(TaskDefinitionKey definition) {
-        Reply reply = lab.apply(lab.run(definition, worker, null));
+        Reply reply = fixture.apply(fixture.run(definition, worker, null));
         return ((EcsReply.Started) reply).refused();
     }
 
     private Plan plan(int gpus, int count) {
         var footprint = new Footprint(new Resources(16, 16), List.of(), List.of(), gpus);
-        var demand = new Demand(Lab.CLUSTER, footprint, count, "g", List.of(), List.of());
-        return Planner.plan(lab.state(), demand, lab.random);
+        var demand = new Demand(CoreFixture.CLUSTER, footprint, count, "g", List.of(), List.of());
+        return Planner.plan(fixture.state(), demand, fixture.random);
     }
 
     @Test
     void theFirstFreeOnesAreGivenToContainersInTheirOrder() {
-        Task task = lab.task(run(definition(lab, "two", 1, 0, 1)));
+        Task task = fixture.task(run(definition(fixture, "two", 1, 0, 1)));
         assertThat(task.gpus()).isEqualTo(Map.of("main", List.of("b"), "c2", List.of("a")));
-        assertThat(lab.machine(worker).freeGpus()).containsExactly("c");
-        assertThat(lab.task(run(definition(lab, "one", 1))).gpus()).isEqualTo(Map.of("main", List.of("c")));
-        Audit.check(lab.state());
+        assertThat(fixture.machine(worker).freeGpus()).containsExactly("c");
+        assertThat(fixture.task(run(definition(fixture, "one", 1))).gpus()).isEqualTo(Map.of("main", List.of("c")));
+        StateInvariants.check(fixture.state());
     }
 
     @Test
     void whatIsTakenIsRefusedUntilItsTaskHasStopped() {
-        TaskDefinitionKey definition = definition(lab, "two", 2);
+        TaskDefinitionKey definition = definition(fixture, "two", 2);
         TaskId first = run(definition);
         assertThat(refused(definition)).hasSize(1);
-        lab.observe(first, Status.RUNNING, null);
-        lab.apply(new TaskCommand.StopTask(first, "UserInitiated", "x"));
+        fixture.observe(first, Status.RUNNING, null);
+        fixture.apply(new TaskCommand.StopTask(first, "UserInitiated", "x"));
         assertThat(refused(definition)).as("it is still there").hasSize(1);
-        lab.observe(first, Status.STOPPED, 0);
-        assertThat(lab.task(run(definition)).origin().gpuIds()).containsExactly("b", "a");
-        assertThat(lab.task(first).origin().gpuIds())
+        fixture.observe(first, Status.STOPPED, 0);
+        assertThat(fixture.task(run(definition)).origin().gpuIds()).containsExactly("b", "a");
+        assertThat(fixture.task(first).origin().gpuIds())
                 .as("what it had is still told")
                 .containsExactly("b", "a");
     }
 
     @Test
     void plansCountThemAndSayWhatIsMissing() {
-        lab.worker(4096, 4096, Map.of());
+        fixture.worker(4096, 4096, Map.of());
         Plan plan = plan(1, 5);
         assertThat(plan.places()).hasSize(3).containsOnly(worker);
         assertThat(plan.refusals()).extracting(Refusal::reason).containsOnly(Refusal.Reason.GPU);
@@ -115,15 +115,15 @@ class GpusTest {
 
     @Test
     void aMachineThatComesBackWithFewerKeepsItsTasks() {
-        TaskId task = run(definition(lab, "two", 2));
-        lab.reregister(worker, List.of("c", "a"));
-        assertThat(lab.task(task).gpus()).isEqualTo(Map.of("main", List.of("b", "a")));
-        assertThat(lab.machine(worker).freeGpus()).containsExactly("c");
-        Audit.check(lab.state());
-        lab.observe(task, Status.STOPPED, 0);
-        assertThat(lab.machine(worker).freeGpus()).containsExactly("c", "a");
-        assertThat(lab.machine(worker).usedGpus()).isEmpty();
-        Audit.check(lab.state());
+        TaskId task = run(definition(fixture, "two", 2));
+        fixture.reregister(worker, List.of("c", "a"));
+        assertThat(fixture.task(task).gpus()).isEqualTo(Map.of("main", List.of("b", "a")));
+        assertThat(fixture.machine(worker).freeGpus()).containsExactly("c");
+        StateInvariants.check(fixture.state());
+        fixture.observe(task, Status.STOPPED, 0);
+        assertThat(fixture.machine(worker).freeGpus()).containsExactly("c", "a");
+        assertThat(fixture.machine(worker).usedGpus()).isEmpty();
+        StateInvariants.check(fixture.state());
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.transition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -24,11 +24,11 @@ class ImagePinsTest {
     private static final String ONE = "sha256:" + "1".repeat(64);
     private static final String TWO = "sha256:" + "2".repeat(64);
 
-    private final Lab lab = new Lab(9);
+    private final CoreFixture fixture = new CoreFixture(9);
 
     @BeforeEach
     void machine() {
-        lab.worker(16_384, 16_384, Map.of());
+        fixture.worker(16_384, 16_384, Map.of());
     }
 
     private static ContainerDefinition.Builder container(String name, String image) {
@@ -39,71 +39,71 @@ class ImagePinsTest {
         List<ContainerDefinition> all = List.of(containers).stream()
                 .map(ContainerDefinition.Builder::build)
                 .toList();
-        return lab.definition(
-                TaskDefinition.builder().family("web").containerDefinitions(all).build(), Lab.SMALL);
+        return fixture.definition(
+                TaskDefinition.builder().family("web").containerDefinitions(all).build(), CoreFixture.SMALL);
     }
 
     /** Lets the scheduler place what the service lacks; the tasks that have come. */
     private List<TaskId> place() {
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
-        return plan == null ? List.of() : ((EcsReply.Started) lab.apply(plan)).started();
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
+        return plan == null ? List.of() : ((EcsReply.Started) fixture.apply(plan)).started();
     }
 
     private void resolved(TaskId task, String container, @Nullable String digest) {
-        lab.report(
+        fixture.report(
                 task, Status.PENDING, null, new ContainerSeen(container, null, null, null, null, digest, null, null));
     }
 
     private Map<String, String> pins(TaskId task) {
-        return lab.state().imageDigests(lab.task(task));
+        return fixture.state().imageDigests(fixture.task(task));
     }
 
     @Test
     void theFirstDigestOfAContainerIsThatOfItsDeployment() {
         TaskDefinitionKey definition = definition(container("main", "web:latest"), container("side", "log"));
-        lab.createService(definition, 2, 0, 200);
+        fixture.createService(definition, 2, 0, 200);
         List<TaskId> tasks = place();
         assertThat(pins(tasks.getFirst())).isEmpty();
-        long version = lab.task(tasks.getFirst()).version();
+        long version = fixture.task(tasks.getFirst()).version();
 
         resolved(tasks.getFirst(), "main", ONE);
         resolved(tasks.getLast(), "main", TWO);
         resolved(tasks.getLast(), "side", TWO);
 
         assertThat(pins(tasks.getFirst())).isEqualTo(Map.of("main", ONE, "side", TWO));
-        Task first = lab.task(tasks.getFirst());
+        Task first = fixture.task(tasks.getFirst());
         assertThat(first.containers().getFirst().imageDigest()).isEqualTo(ONE);
         assertThat(first.last()).isEqualTo(Status.PENDING);
         assertThat(first.version()).isEqualTo(version + 1);
-        assertThat(lab.task(tasks.getLast()).containers().getFirst().imageDigest())
+        assertThat(fixture.task(tasks.getLast()).containers().getFirst().imageDigest())
                 .as("what the task itself runs is told as it is")
                 .isEqualTo(TWO);
 
-        lab.updateService(definition, 3, false);
+        fixture.updateService(definition, 3, false);
         assertThat(pins(place().getFirst())).as("scaled out").containsEntry("main", ONE);
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
     }
 
     @Test
     void aPlanMadeBeforeTheDigestCameStillHolds() {
-        lab.createService(definition(container("main", "web")), 1, 0, 200);
+        fixture.createService(definition(container("main", "web")), 1, 0, 200);
         TaskId task = place().getFirst();
-        lab.updateService(lab.service().primary().taskDefinition(), 2, false);
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        fixture.updateService(fixture.service().primary().taskDefinition(), 2, false);
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
         resolved(task, "main", ONE);
         assertThat(plan).isNotNull();
         if (plan != null) {
-            assertThat(lab.started(lab.apply(plan))).isNotNull();
+            assertThat(fixture.started(fixture.apply(plan))).isNotNull();
         }
     }
 
     @Test
     void aNewDeploymentOfTheSameDefinitionResolvesAgain() {
         TaskDefinitionKey definition = definition(container("main", "web:latest"));
-        lab.createService(definition, 1, 0, 200);
+        fixture.createService(definition, 1, 0, 200);
         TaskId old = place().getFirst();
         resolved(old, "main", ONE);
-        lab.updateService(definition, 1, true);
+        fixture.updateService(definition, 1, true);
         TaskId fresh = place().getFirst();
         assertThat(pins(fresh)).isEmpty();
 
@@ -118,7 +118,7 @@ class ImagePinsTest {
 
     @Test
     void whatCannotOrMayNotBePinnedIsNot() {
-        lab.createService(
+        fixture.createService(
                 definition(
                         container("free", "web").versionConsistency("disabled"),
                         container("fixed", "web@" + TWO),
@@ -141,9 +141,9 @@ class ImagePinsTest {
     @Test
     void aTaskWithoutServiceIsNotPinned() {
         TaskDefinitionKey definition = definition(container("main", "web"));
-        lab.createService(definition, 1, 0, 200);
-        var worker = lab.state().workers().values().toList().getFirst().id();
-        TaskId alone = lab.started(lab.apply(lab.run(definition, worker, null)));
+        fixture.createService(definition, 1, 0, 200);
+        var worker = fixture.state().workers().values().toList().getFirst().id();
+        TaskId alone = fixture.started(fixture.apply(fixture.run(definition, worker, null)));
         resolved(alone, "main", ONE);
         assertThat(pins(alone)).isEmpty();
         assertThat(pins(place().getFirst())).isEmpty();
@@ -151,12 +151,12 @@ class ImagePinsTest {
 
     @Test
     void aStoppedTaskOfADeletedServiceChangesNothing() {
-        lab.createService(definition(container("main", "web")), 1, 0, 200);
+        fixture.createService(definition(container("main", "web")), 1, 0, 200);
         TaskId task = place().getFirst();
-        lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
-        lab.report(
+        fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, true));
+        fixture.report(
                 task, Status.STOPPED, null, new ContainerSeen("main", Status.STOPPED, 0, null, null, ONE, null, null));
-        assertThat(lab.service().deployments()).isEmpty();
+        assertThat(fixture.service().deployments()).isEmpty();
         assertThat(pins(task)).isEmpty();
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -19,61 +19,62 @@ import org.junit.jupiter.api.Test;
 class InterruptionTest {
     private static final long NOTICE_MILLIS = 120_000;
 
-    private final Lab lab = new Lab(2);
-    private final WorkerId spot = lab.worker(1024, 1024, Map.of());
+    private final CoreFixture fixture = new CoreFixture(2);
+    private final WorkerId spot = fixture.worker(1024, 1024, Map.of());
 
     private TaskId task() {
-        TaskId task = lab.started(lab.apply(lab.run(lab.definition("job", Lab.SMALL), spot, null)));
-        lab.observe(task, Status.RUNNING, null);
+        TaskId task =
+                fixture.started(fixture.apply(fixture.run(fixture.definition("job", CoreFixture.SMALL), spot, null)));
+        fixture.observe(task, Status.RUNNING, null);
         return task;
     }
 
     private Reply interrupt() {
-        return lab.apply(new InstanceCommand.InterruptWorker(spot, NOTICE_MILLIS));
+        return fixture.apply(new InstanceCommand.InterruptWorker(spot, NOTICE_MILLIS));
     }
 
     @Test
     void tasksGoOnUntilTheNoticeIsOver() {
         TaskId task = task();
         interrupt();
-        assertThat(lab.machine(spot).status()).isEqualTo(Worker.Status.DRAINING);
-        lab.pass(Duration.ofSeconds(119));
-        assertThat(lab.task(task).wanted()).isTrue();
-        lab.pass(Duration.ofSeconds(2));
-        assertThat(lab.task(task).wanted()).isFalse();
-        assertThat(lab.task(task).stopCode()).isEqualTo("SpotInterruption");
-        assertThat(lab.task(task).stoppedReason()).isEqualTo("Your Spot Task was interrupted.");
-        Audit.check(lab.state());
+        assertThat(fixture.machine(spot).status()).isEqualTo(Worker.Status.DRAINING);
+        fixture.pass(Duration.ofSeconds(119));
+        assertThat(fixture.task(task).wanted()).isTrue();
+        fixture.pass(Duration.ofSeconds(2));
+        assertThat(fixture.task(task).wanted()).isFalse();
+        assertThat(fixture.task(task).stopCode()).isEqualTo("SpotInterruption");
+        assertThat(fixture.task(task).stoppedReason()).isEqualTo("Your Spot Task was interrupted.");
+        StateInvariants.check(fixture.state());
     }
 
     @Test
     void aRepetitionKeepsTheTime() {
         TaskId task = task();
         interrupt();
-        lab.pass(Duration.ofSeconds(100));
+        fixture.pass(Duration.ofSeconds(100));
         assertThat(interrupt()).isInstanceOf(Reply.Done.class);
-        lab.pass(Duration.ofSeconds(21));
-        assertThat(lab.task(task).wanted()).isFalse();
+        fixture.pass(Duration.ofSeconds(21));
+        assertThat(fixture.task(task).wanted()).isFalse();
     }
 
     @Test
     void aMachineThatIsMadeActiveAgainIsNotInterrupted() {
         TaskId task = task();
         interrupt();
-        lab.pass(Duration.ofSeconds(60));
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(spot), Worker.Status.ACTIVE));
-        lab.pass(Duration.ofSeconds(70));
-        assertThat(lab.task(task).wanted()).isTrue();
+        fixture.pass(Duration.ofSeconds(60));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(spot), Worker.Status.ACTIVE));
+        fixture.pass(Duration.ofSeconds(70));
+        assertThat(fixture.task(task).wanted()).isTrue();
         interrupt();
-        lab.pass(Duration.ofSeconds(100));
-        assertThat(lab.task(task).wanted()).isTrue();
-        lab.pass(Duration.ofSeconds(21));
-        assertThat(lab.task(task).wanted()).isFalse();
+        fixture.pass(Duration.ofSeconds(100));
+        assertThat(fixture.task(task).wanted()).isTrue();
+        fixture.pass(Duration.ofSeconds(21));
+        assertThat(fixture.task(task).wanted()).isFalse();
     }
 
     @Test
     void aMachineThatIsGoneCannotBeInterrupted() {
-        lab.apply(new InstanceCommand.DeregisterWorker(spot, true));
+        fixture.apply(new InstanceCommand.DeregisterWorker(spot, true));
         assertThat(interrupt()).isInstanceOf(Reply.Refused.class);
     }
 }

@@ -9,7 +9,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Command.Idempotent;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 class RepeatedCallsTest {
-    private final Lab lab = new Lab(1);
+    private final CoreFixture fixture = new CoreFixture(1);
 
     private static Token call(String id) {
         return new Token("call/X/me", id);
@@ -35,14 +35,14 @@ class RepeatedCallsTest {
 
     private static Command register() {
         return new DefinitionCommand.RegisterTaskDefinition(
-                TaskDefinition.builder().family("web").build(), List.of(), Lab.SMALL);
+                TaskDefinition.builder().family("web").build(), List.of(), CoreFixture.SMALL);
     }
 
     private Command registerWorker() {
         return new InstanceCommand.RegisterWorker(
-                lab.ids.worker(),
+                fixture.ids.worker(),
                 false,
-                Lab.CLUSTER,
+                CoreFixture.CLUSTER,
                 Map.of(),
                 List.of(),
                 new Resources(1024, 1024),
@@ -53,89 +53,90 @@ class RepeatedCallsTest {
 
     @Test
     void aRepetitionIsAnsweredAsTheFirstTimeAndChangesNothing() {
-        Reply first = lab.apply(new Idempotent(call("1"), register()));
-        Reply again = lab.apply(new Idempotent(call("1"), register()));
+        Reply first = fixture.apply(new Idempotent(call("1"), register()));
+        Reply again = fixture.apply(new Idempotent(call("1"), register()));
         assertThat(first).isEqualTo(new EcsReply.Registered(new TaskDefinitionKey("web", 1)));
         assertThat(again).isEqualTo(first);
-        assertThat(lab.state().revisionsOf("web")).hasSize(1);
+        assertThat(fixture.state().revisionsOf("web")).hasSize(1);
     }
 
     @Test
     void anotherCallIsDoneAsWell() {
-        lab.apply(new Idempotent(call("1"), register()));
-        lab.apply(new Idempotent(call("2"), register()));
-        lab.apply(new Idempotent(new Token("call/X/you", "1"), register()));
-        assertThat(lab.state().revisionsOf("web")).hasSize(3);
+        fixture.apply(new Idempotent(call("1"), register()));
+        fixture.apply(new Idempotent(call("2"), register()));
+        fixture.apply(new Idempotent(new Token("call/X/you", "1"), register()));
+        assertThat(fixture.state().revisionsOf("web")).hasSize(3);
     }
 
     @Test
     void aRepetitionMayProposeOtherIdsAndLearnsOfTheFirstOnes() {
-        Reply first = lab.apply(new Idempotent(call("1"), registerWorker()));
-        Reply again = lab.apply(new Idempotent(call("1"), registerWorker()));
+        Reply first = fixture.apply(new Idempotent(call("1"), registerWorker()));
+        Reply again = fixture.apply(new Idempotent(call("1"), registerWorker()));
         assertThat(again).isEqualTo(first);
-        assertThat(lab.state().workers().size()).isEqualTo(1);
+        assertThat(fixture.state().workers().size()).isEqualTo(1);
     }
 
     @Test
     void anUpdateThatWasMadeFromAnOlderVersionBecauseItIsARepetitionIsDone() {
-        TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-        lab.createService(app, 1, 50, 200);
-        var service = lab.service();
+        TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+        fixture.createService(app, 1, 50, 200);
+        var service = fixture.service();
         var update = new ServiceCommand.UpdateService(
-                Lab.WEB, service.version(), service.spec(), 3, app, lab.ids.deployment());
-        assertThat(lab.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
-        long version = lab.service().version();
-        assertThat(lab.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
-        assertThat(lab.service().version()).isEqualTo(version);
+                CoreFixture.WEB, service.version(), service.spec(), 3, app, fixture.ids.deployment());
+        assertThat(fixture.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
+        long version = fixture.service().version();
+        assertThat(fixture.apply(new Idempotent(call("1"), update))).isEqualTo(new Reply.Done());
+        assertThat(fixture.service().version()).isEqualTo(version);
     }
 
     @Test
     void aProtectionIsNotProlonged() {
-        TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-        lab.worker(1024, 1024, Map.of());
-        lab.createService(app, 1, 50, 200);
-        lab.apply(Check.present(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random), "plan"));
-        Task task = lab.state().tasks().values().toList().getFirst();
+        TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+        fixture.worker(1024, 1024, Map.of());
+        fixture.createService(app, 1, 50, 200);
+        fixture.apply(Check.present(
+                Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random), "plan"));
+        Task task = fixture.state().tasks().values().toList().getFirst();
         var protect = new Idempotent(call("1"), new TaskCommand.ProtectTasks(List.of(task.id()), 60_000));
-        Reply first = lab.apply(protect);
+        Reply first = fixture.apply(protect);
         assertThat(first).isEqualTo(new EcsReply.Protected(List.of(task.id()), List.of()));
-        long until = lab.task(task.id()).protectedUntilMillis();
-        lab.time.advance(Duration.ofSeconds(30));
-        assertThat(lab.apply(protect)).isEqualTo(first);
-        assertThat(lab.task(task.id()).protectedUntilMillis()).isEqualTo(until);
+        long until = fixture.task(task.id()).protectedUntilMillis();
+        fixture.time.advance(Duration.ofSeconds(30));
+        assertThat(fixture.apply(protect)).isEqualTo(first);
+        assertThat(fixture.task(task.id()).protectedUntilMillis()).isEqualTo(until);
     }
 
     @Test
     void aRefusalChangedNothingAndIsJudgedAnew() {
         var delete = new Idempotent(call("1"), new ClusterCommand.DeleteCluster("later"));
-        assertThat(lab.apply(delete)).isInstanceOf(Reply.Refused.class);
-        lab.apply(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
+        assertThat(fixture.apply(delete)).isInstanceOf(Reply.Refused.class);
+        fixture.apply(new ClusterCommand.CreateCluster(software.amazon.awssdk.services.ecs.model.Cluster.builder()
                 .clusterName("later")
                 .build()));
-        assertThat(lab.apply(delete)).isEqualTo(new Reply.Done());
+        assertThat(fixture.apply(delete)).isEqualTo(new Reply.Done());
     }
 
     @Test
     void callsAreForgottenAfterAFewMinutesOfTheLogsTime() {
-        lab.apply(new Idempotent(call("1"), register()));
-        lab.pass(Duration.ofMillis(CallEdits.KEPT_MILLIS - 1));
-        assertThat(lab.state().tokens().size()).isEqualTo(1);
-        lab.pass(Duration.ofMinutes(1));
-        assertThat(lab.state().tokens().size()).isZero();
-        assertThat(lab.state().deadlines().size()).isZero();
-        lab.apply(new Idempotent(call("1"), register()));
-        assertThat(lab.state().revisionsOf("web")).hasSize(2);
+        fixture.apply(new Idempotent(call("1"), register()));
+        fixture.pass(Duration.ofMillis(CallEdits.KEPT_MILLIS - 1));
+        assertThat(fixture.state().tokens().size()).isEqualTo(1);
+        fixture.pass(Duration.ofMinutes(1));
+        assertThat(fixture.state().tokens().size()).isZero();
+        assertThat(fixture.state().deadlines().size()).isZero();
+        fixture.apply(new Idempotent(call("1"), register()));
+        assertThat(fixture.state().revisionsOf("web")).hasSize(2);
     }
 
     @Test
     void callsOfOneMinuteAreForgottenTogether() {
         for (int i = 0; i < 50; i++) {
-            lab.apply(new Idempotent(call("a" + i), register()));
-            lab.time.advance(Duration.ofSeconds(1));
+            fixture.apply(new Idempotent(call("a" + i), register()));
+            fixture.time.advance(Duration.ofSeconds(1));
         }
         var times = new HashSet<Long>();
-        lab.state().deadlines().forEach((deadline, _) -> times.add(deadline.atMillis()));
-        assertThat(lab.state().deadlines().size()).isEqualTo(50);
+        fixture.state().deadlines().forEach((deadline, _) -> times.add(deadline.atMillis()));
+        assertThat(fixture.state().deadlines().size()).isEqualTo(50);
         assertThat(times).hasSizeBetween(1, 2);
     }
 

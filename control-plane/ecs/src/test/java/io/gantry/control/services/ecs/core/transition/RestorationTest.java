@@ -8,9 +8,9 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.Transitions;
-import io.gantry.control.services.ecs.World;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.ClusterFixture;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -21,15 +21,15 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RestorationTest {
-    private final World world = new World();
-    private final WorkerId worker = world.worker();
-    private final long session = world.connect(worker);
-    private final TaskId task = world.run(worker);
+    private final ClusterFixture cluster = new ClusterFixture();
+    private final WorkerId worker = cluster.worker();
+    private final long session = cluster.connect(worker);
+    private final TaskId task = cluster.run(worker);
     private final ClusterState saved;
 
     RestorationTest() {
-        world.observe(task, Task.Status.RUNNING);
-        saved = world.log.ecs();
+        cluster.observe(task, Task.Status.RUNNING);
+        saved = cluster.log.ecs();
     }
 
     private Outcome first(long later) {
@@ -48,7 +48,7 @@ class RestorationTest {
         assertThat(worker(after).connected()).isFalse();
         assertThat(worker(after).disconnectedAtMillis()).isEqualTo(saved.nowMillis() + 60_000);
         assertThat(DirtyKeys.of(first(60_000).changes()).workers()).contains(worker);
-        Audit.check(after);
+        StateInvariants.check(after);
     }
 
     @Test
@@ -86,9 +86,9 @@ class RestorationTest {
     @Test
     void workersOfOtherRegionsAreNotConnectedEither() {
         var there = new AccountRegion("eu-west-1", "123456789012");
-        var lab = new Lab(1, there);
-        WorkerId other = lab.worker(1024, 1024, Map.of());
-        ClusterState file = lab.whole();
+        var fixture = new CoreFixture(1, there);
+        WorkerId other = fixture.worker(1024, 1024, Map.of());
+        ClusterState file = fixture.globalState();
         long number =
                 Objects.requireNonNull(file.in(there).workers().get(other)).session();
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -52,8 +52,8 @@ class StopCauseTest {
     private static final String NOT_BEGUN =
             "TaskStoppedBeforePullBeginError: Task stopped before image pull could begin for task";
 
-    private final Lab lab = new Lab(7);
-    private final WorkerId worker = lab.worker(4096, 4096, Map.of());
+    private final CoreFixture fixture = new CoreFixture(7);
+    private final WorkerId worker = fixture.worker(4096, 4096, Map.of());
     private final TaskId id = start();
 
     private TaskId start() {
@@ -68,8 +68,8 @@ class StopCauseTest {
                 .family("app")
                 .containerDefinitions(containers)
                 .build();
-        var key = lab.definition(definition, Lab.SMALL);
-        return lab.started(lab.apply(lab.run(key, worker, null)));
+        var key = fixture.definition(definition, CoreFixture.SMALL);
+        return fixture.started(fixture.apply(fixture.run(key, worker, null)));
     }
 
     /** Something that happens to the task. */
@@ -99,7 +99,7 @@ class StopCauseTest {
     }
 
     private static Step report(Status status, @Nullable String agentReason, ContainerSeen... containers) {
-        return test -> test.lab.report(test.id, status, agentReason, containers);
+        return test -> test.fixture.report(test.id, status, agentReason, containers);
     }
 
     private static Step stopped(ContainerSeen... containers) {
@@ -111,11 +111,11 @@ class StopCauseTest {
     }
 
     private static Step asked(String reason) {
-        return test -> test.lab.apply(new TaskCommand.StopTask(test.id, "UserInitiated", reason));
+        return test -> test.fixture.apply(new TaskCommand.StopTask(test.id, "UserInitiated", reason));
     }
 
     private void deregister() {
-        lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
+        fixture.apply(new InstanceCommand.DeregisterWorker(worker, true));
     }
 
     static Stream<Row> afterItRan() {
@@ -298,18 +298,18 @@ class StopCauseTest {
     @MethodSource({"afterItRan", "beforeItRan", "asked", "notAtAll"})
     void codeAndReason(Row row) {
         row.steps().forEach(step -> step.accept(this));
-        Task task = lab.task(id);
+        Task task = fixture.task(id);
         assertThat(task.stopCode()).isEqualTo(row.code());
         assertThat(task.stoppedReason()).isEqualTo(row.why());
         assertThat(task.wanted()).isEqualTo(row.code() == null);
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
     }
 
     @ParameterizedTest
     @MethodSource("beforeItRan")
     void whatNeverRanHasNoTimeOfStartNorOfItsEnd(Row row) {
         row.steps().forEach(step -> step.accept(this));
-        TaskTimes times = lab.task(id).times();
+        TaskTimes times = fixture.task(id).times();
         assertThat(times.startedAt()).isZero();
         assertThat(times.executionStoppedAt()).isZero();
         assertThat(times.stoppedAt()).isPositive();
@@ -319,9 +319,9 @@ class StopCauseTest {
     @MethodSource({"afterItRan", "beforeItRan", "asked"})
     void toldTwiceItChangesNothing(Row row) {
         row.steps().forEach(step -> step.accept(this));
-        Task task = lab.task(id);
+        Task task = fixture.task(id);
         row.steps().getLast().accept(this);
-        assertThat(lab.task(id)).isEqualTo(task);
+        assertThat(fixture.task(id)).isEqualTo(task);
     }
 
     @Test
@@ -330,7 +330,7 @@ class StopCauseTest {
         report(Status.RUNNING, null, over("side", 1, OOM)).accept(this);
         report(Status.RUNNING, null, over("side", 137, VANISHED)).accept(this);
         stopped(over("main", 137, OOM)).accept(this);
-        Task task = lab.task(id);
+        Task task = fixture.task(id);
         assertThat(task.containers())
                 .extracting(Task.Container::name, Task.Container::exitCode, Task.Container::reason)
                 .containsExactly(
@@ -349,61 +349,62 @@ class StopCauseTest {
                 .essential(true)
                 .healthCheck(check)
                 .build();
-        var definition = lab.definition(
+        var definition = fixture.definition(
                 TaskDefinition.builder()
                         .family("web")
                         .containerDefinitions(main)
                         .build(),
-                Lab.SMALL);
-        lab.createService(definition, 2, 0, 100);
+                CoreFixture.SMALL);
+        fixture.createService(definition, 2, 0, 100);
         reconcile();
-        List<TaskId> tasks = lab.state().tasksOf(Lab.WEB).map(Task::id).toList();
-        tasks.forEach(task -> lab.observe(task, Status.RUNNING, null));
+        List<TaskId> tasks =
+                fixture.state().tasksOf(CoreFixture.WEB).map(Task::id).toList();
+        tasks.forEach(task -> fixture.observe(task, Status.RUNNING, null));
         var ill = new ContainerSeen("main", null, null, null, null, null, null, Health.UNHEALTHY);
-        lab.report(tasks.getFirst(), Status.RUNNING, null, ill);
+        fixture.report(tasks.getFirst(), Status.RUNNING, null, ill);
         reconcile();
-        Task unhealthy = lab.task(tasks.getFirst());
+        Task unhealthy = fixture.task(tasks.getFirst());
         assertThat(unhealthy.stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(unhealthy.stoppedReason()).isEqualTo("Task failed container health checks");
-        assertThat(lab.service().events())
+        assertThat(fixture.service().events())
                 .anyMatch(event -> event.message()
                         .equals("(service web) (task " + unhealthy.id() + ") failed container health checks."));
 
-        lab.updateService(definition, 0, false);
+        fixture.updateService(definition, 0, false);
         reconcile();
-        Task surplus = lab.task(tasks.getLast());
+        Task surplus = fixture.task(tasks.getLast());
         assertThat(surplus.stopCode()).isEqualTo("ServiceSchedulerInitiated");
         assertThat(surplus.stoppedReason())
                 .isEqualTo("Scaling activity initiated by (deployment "
-                        + lab.service().primary().id()
+                        + fixture.service().primary().id()
                         + ")");
-        lab.observe(surplus.id(), Status.STOPPED, 143);
-        assertThat(lab.task(surplus.id()).stopCode()).isEqualTo("ServiceSchedulerInitiated");
+        fixture.observe(surplus.id(), Status.STOPPED, 143);
+        assertThat(fixture.task(surplus.id()).stopCode()).isEqualTo("ServiceSchedulerInitiated");
     }
 
     @Test
     void aTaskOfAServiceThatEndsBeforeItIsSeenRunningSlowsTheNextDown() {
-        lab.createService(lab.definition("quick", Lab.SMALL), 1, 0, 100);
+        fixture.createService(fixture.definition("quick", CoreFixture.SMALL), 1, 0, 100);
         for (int failures = 1; failures <= 3; failures++) {
-            lab.pass(Duration.ofMinutes(5));
+            fixture.pass(Duration.ofMinutes(5));
             reconcile();
-            TaskId task = lab.state()
-                    .tasksOf(Lab.WEB)
+            TaskId task = fixture.state()
+                    .tasksOf(CoreFixture.WEB)
                     .filter(Task::alive)
                     .toList()
                     .getFirst()
                     .id();
             // One report as the end of main is seen, one as everything is over.
-            lab.report(task, Status.PENDING, null, over("main", 1, null));
-            lab.report(task, Status.STOPPED, null, over("side", 137, null));
-            assertThat(lab.service().primary().failed()).isEqualTo(failures);
+            fixture.report(task, Status.PENDING, null, over("main", 1, null));
+            fixture.report(task, Status.STOPPED, null, over("side", 137, null));
+            assertThat(fixture.service().primary().failed()).isEqualTo(failures);
         }
     }
 
     private void reconcile() {
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
         if (plan != null) {
-            lab.apply(plan);
+            fixture.apply(plan);
         }
     }
 }

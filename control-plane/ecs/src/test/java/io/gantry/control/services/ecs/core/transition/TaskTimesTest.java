@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -21,10 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a task's timestamps on every path through its lifecycle. */
 class TaskTimesTest {
-    private final Lab lab = new Lab(1);
-    private final WorkerId worker = lab.worker(1024, 1024, Map.of());
-    private final TaskId task = lab.started(lab.apply(lab.run(lab.definition("app", Lab.SMALL), worker, null)));
-    private final long created = lab.state().nowMillis();
+    private final CoreFixture fixture = new CoreFixture(1);
+    private final WorkerId worker = fixture.worker(1024, 1024, Map.of());
+    private final TaskId task =
+            fixture.started(fixture.apply(fixture.run(fixture.definition("app", CoreFixture.SMALL), worker, null)));
+    private final long created = fixture.state().nowMillis();
 
     /**
      * Each step takes ten seconds. Times are the numbers of the steps at which they should be set, 0 for never;
@@ -50,10 +51,10 @@ class TaskTimesTest {
     void areSetOnceAndOnlyWhenTheyCome(
             String steps, int version, int started, int stopping, int executed, int stopped, String stopCode) {
         for (String step : steps.split(",", -1)) {
-            lab.time.advance(Duration.ofSeconds(10));
+            fixture.time.advance(Duration.ofSeconds(10));
             take(step);
         }
-        Task end = lab.task(task);
+        Task end = fixture.task(task);
         var times = end.times();
         assertThat(end.last()).isEqualTo(Status.STOPPED);
         assertThat(end.desired()).isEqualTo(Status.STOPPED);
@@ -76,46 +77,46 @@ class TaskTimesTest {
 
     private void take(String step) {
         switch (step) {
-            case "run" -> lab.observe(task, Status.RUNNING, null);
-            case "exit" -> lab.observe(task, Status.STOPPED, 0);
+            case "run" -> fixture.observe(task, Status.RUNNING, null);
+            case "exit" -> fixture.observe(task, Status.STOPPED, 0);
             case "exit-told" -> report(Status.STOPPED, Status.STOPPED, 1, created + 15_000);
-            case "fail" -> lab.observe(task, Status.STOPPED, null);
+            case "fail" -> fixture.observe(task, Status.STOPPED, null);
             case "main-exits" -> report(null, Status.STOPPED, 1, 0);
-            case "stop" -> lab.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
-            case "deregister" -> lab.apply(new InstanceCommand.DeregisterWorker(worker, true));
+            case "stop" -> fixture.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+            case "deregister" -> fixture.apply(new InstanceCommand.DeregisterWorker(worker, true));
             case "forgotten" ->
-                lab.apply(new InstanceCommand.ReconcileWorker(
-                        worker, lab.machine(worker).session(), List.of(task)));
+                fixture.apply(new InstanceCommand.ReconcileWorker(
+                        worker, fixture.machine(worker).session(), List.of(task)));
             default -> throw new IllegalArgumentException(step);
         }
     }
 
     private void report(@Nullable Status status, Status main, int exitCode, long executionStopped) {
         var seen = new ContainerSeen("main", main, exitCode, null, null, null, null, null);
-        lab.apply(new TaskCommand.ObserveTasks(
+        fixture.apply(new TaskCommand.ObserveTasks(
                 List.of(new Observation(task, status, null, List.of(seen), 0, 0, executionStopped))));
     }
 
     @Test
     void aReportThatTellsNothingNewIsNoChange() {
-        lab.observe(task, Status.RUNNING, null);
-        long version = lab.task(task).version();
-        lab.observe(task, Status.RUNNING, null);
-        lab.observe(task, Status.PENDING, null);
-        assertThat(lab.task(task).version()).isEqualTo(version);
+        fixture.observe(task, Status.RUNNING, null);
+        long version = fixture.task(task).version();
+        fixture.observe(task, Status.RUNNING, null);
+        fixture.observe(task, Status.PENDING, null);
+        assertThat(fixture.task(task).version()).isEqualTo(version);
     }
 
     @Test
     void anAgentThatConnectsAnewHasBeenConnectedAllTheTime() {
-        long since = lab.machine(worker).connectedAtMillis();
+        long since = fixture.machine(worker).connectedAtMillis();
         assertThat(since).isEqualTo(created);
-        lab.time.advance(Duration.ofSeconds(10));
-        long session = lab.connect(worker);
-        assertThat(lab.machine(worker).connectedAtMillis()).isEqualTo(since);
-        lab.apply(new InstanceCommand.DisconnectWorker(worker, session));
-        assertThat(lab.machine(worker).disconnectedAtMillis()).isEqualTo(created + 10_000);
-        lab.time.advance(Duration.ofSeconds(10));
-        lab.connect(worker);
-        assertThat(lab.machine(worker).connectedAtMillis()).isEqualTo(created + 20_000);
+        fixture.time.advance(Duration.ofSeconds(10));
+        long session = fixture.connect(worker);
+        assertThat(fixture.machine(worker).connectedAtMillis()).isEqualTo(since);
+        fixture.apply(new InstanceCommand.DisconnectWorker(worker, session));
+        assertThat(fixture.machine(worker).disconnectedAtMillis()).isEqualTo(created + 10_000);
+        fixture.time.advance(Duration.ofSeconds(10));
+        fixture.connect(worker);
+        assertThat(fixture.machine(worker).connectedAtMillis()).isEqualTo(created + 20_000);
     }
 }

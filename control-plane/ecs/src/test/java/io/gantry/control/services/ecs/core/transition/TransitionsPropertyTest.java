@@ -13,8 +13,8 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -55,29 +55,29 @@ class TransitionsPropertyTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void countersAndIndexesAlwaysEqualTheTables(long seed) {
-        var lab = new Lab(seed);
-        var user = new RandomUser(lab);
+        var fixture = new CoreFixture(seed);
+        var user = new RandomUser(fixture);
         for (int i = 0; i < STEPS; i++) {
-            ClusterState before = lab.state();
+            ClusterState before = fixture.state();
             user.step();
-            Audit.check(lab.state());
-            assertNothingNewOnDrainingMachines(before, lab.state());
-            assertForward(before, lab.state());
+            StateInvariants.check(fixture.state());
+            assertNothingNewOnDrainingMachines(before, fixture.state());
+            assertForward(before, fixture.state());
         }
     }
 
     @Test
     void anotherRegionIsAsGoodAndLeavesTheFirstOneAlone() {
-        var lab = new Lab(9, new AccountRegion("eu-west-1", "999988887777"));
-        var user = new RandomUser(lab);
+        var fixture = new CoreFixture(9, new AccountRegion("eu-west-1", "999988887777"));
+        var user = new RandomUser(fixture);
         for (int i = 0; i < STEPS; i++) {
-            ClusterState before = lab.state();
+            ClusterState before = fixture.state();
             user.step();
-            Audit.check(lab.whole());
-            assertForward(before, lab.state());
+            StateInvariants.check(fixture.globalState());
+            assertForward(before, fixture.state());
         }
-        assertThat(lab.state().tasks().size()).isPositive();
-        assertThat(lab.whole().state().homeOnly().rows()).isZero();
+        assertThat(fixture.state().tasks().size()).isPositive();
+        assertThat(fixture.globalState().state().homeOnly().rows()).isZero();
     }
 
     private static void assertForward(ClusterState before, ClusterState after) {
@@ -108,101 +108,102 @@ class TransitionsPropertyTest {
     }
 
     private static final class RandomUser {
-        private final Lab lab;
+        private final CoreFixture fixture;
         private final List<WorkerId> workers = new ArrayList<>();
         private final List<TaskDefinitionKey> definitions = new ArrayList<>();
 
-        RandomUser(Lab lab) {
-            this.lab = lab;
-            workers.add(lab.worker(2048, 2048, Map.of(ZONE, "a")));
-            workers.add(lab.worker(1024, 4096, Map.of("rack", "r1", LEASES, "", ZONE, "b")));
-            workers.add(lab.worker(2048, 2048, Map.of(LEASES, ""), List.of("g0", "g1", "g2")));
-            definitions.add(lab.definition("small", Lab.SMALL));
-            definitions.add(lab.definition(
+        RandomUser(CoreFixture fixture) {
+            this.fixture = fixture;
+            workers.add(fixture.worker(2048, 2048, Map.of(ZONE, "a")));
+            workers.add(fixture.worker(1024, 4096, Map.of("rack", "r1", LEASES, "", ZONE, "b")));
+            workers.add(fixture.worker(2048, 2048, Map.of(LEASES, ""), List.of("g0", "g1", "g2")));
+            definitions.add(fixture.definition("small", CoreFixture.SMALL));
+            definitions.add(fixture.definition(
                     "port", new Footprint(new Resources(128, 64), List.of(HostPort.tcp(80)), List.of())));
-            definitions.add(lab.definition("rack", new Footprint(new Resources(512, 256), List.of(), List.of("rack"))));
-            definitions.add(GpusTest.definition(lab, "gpu", 1, 1));
+            definitions.add(
+                    fixture.definition("rack", new Footprint(new Resources(512, 256), List.of(), List.of("rack"))));
+            definitions.add(GpusTest.definition(fixture, "gpu", 1, 1));
         }
 
         void step() {
-            switch (lab.random.nextInt(17)) {
+            switch (fixture.random.nextInt(17)) {
                 case 16 -> twice();
                 case 15 -> lose();
-                case 0 -> workers.add(lab.worker(1024, 1024, Map.of(LEASES, "")));
+                case 0 -> workers.add(fixture.worker(1024, 1024, Map.of(LEASES, "")));
                 case 1 ->
-                    lab.apply(
+                    fixture.apply(
                             new InstanceCommand.ConnectWorker(any(workers), "n2", new AgentVersion(null, null, null)));
-                case 2, 3 -> lab.apply(lab.run(any(definitions), any(workers), token()));
+                case 2, 3 -> fixture.apply(fixture.run(any(definitions), any(workers), token()));
                 case 4, 5, 6 -> observe();
-                case 7 -> lab.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
+                case 7 -> fixture.apply(new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough"));
                 case 8 -> changeService();
                 case 9, 10, 11 -> reconcile();
                 case 13 -> protect();
-                case 12 -> lab.pass(Duration.ofSeconds(lab.random.nextInt(60)));
+                case 12 -> fixture.pass(Duration.ofSeconds(fixture.random.nextInt(60)));
                 default -> rarely();
             }
         }
 
         /** A call whose answer was lost: the repetition changes nothing but the time. */
         private void twice() {
-            Command command = lab.random.nextBoolean()
+            Command command = fixture.random.nextBoolean()
                     ? new TaskCommand.StopTask(anyTask(), "UserInitiated", "enough")
                     : new TaskCommand.ProtectTasks(List.of(anyTask()), 60_000);
-            String id = "id" + lab.random.nextInt(1_000_000);
+            String id = "id" + fixture.random.nextInt(1_000_000);
             var once = new Command.Idempotent(new Token("call", id), command);
-            Reply first = lab.apply(once);
-            ClusterState before = lab.state();
-            lab.time.advance(Duration.ofSeconds(1));
-            assertThat(lab.apply(once)).isEqualTo(first);
-            assertThat(lab.state().tasks().values())
+            Reply first = fixture.apply(once);
+            ClusterState before = fixture.state();
+            fixture.time.advance(Duration.ofSeconds(1));
+            assertThat(fixture.apply(once)).isEqualTo(first);
+            assertThat(fixture.state().tasks().values())
                     .containsExactlyElementsOf(before.tasks().values().toList());
         }
 
         private @Nullable String token() {
-            return lab.random.nextBoolean() ? null : "t" + lab.random.nextInt(20);
+            return fixture.random.nextBoolean() ? null : "t" + fixture.random.nextInt(20);
         }
 
         private TaskId anyTask() {
-            List<Task> tasks = lab.state().tasks().values().toList();
-            return tasks.isEmpty() ? lab.ids.task() : any(tasks).id();
+            List<Task> tasks = fixture.state().tasks().values().toList();
+            return tasks.isEmpty() ? fixture.ids.task() : any(tasks).id();
         }
 
         private void observe() {
-            List<Task> tasks = lab.state().tasks().values().toList();
+            List<Task> tasks = fixture.state().tasks().values().toList();
             if (!tasks.isEmpty()) {
-                Integer exit = lab.random.nextBoolean() ? lab.random.nextInt(3) : null;
+                Integer exit = fixture.random.nextBoolean() ? fixture.random.nextInt(3) : null;
                 Task task = any(tasks);
-                if (lab.random.nextInt(4) == 0) {
-                    var digest =
-                            "sha256:" + Integer.toString(lab.random.nextInt(3)).repeat(64);
-                    lab.report(
+                if (fixture.random.nextInt(4) == 0) {
+                    var digest = "sha256:"
+                            + Integer.toString(fixture.random.nextInt(3)).repeat(64);
+                    fixture.report(
                             task.id(),
                             Status.PENDING,
                             null,
                             new ContainerSeen("main", null, null, null, null, digest, null, null));
                 }
-                lab.observe(task.id(), any(List.of(Status.values())), exit);
+                fixture.observe(task.id(), any(List.of(Status.values())), exit);
             }
         }
 
         private void changeService() {
-            Service service = lab.state().services().get(Lab.WEB);
+            Service service = fixture.state().services().get(CoreFixture.WEB);
             TaskDefinitionKey definition = any(definitions);
             if (service == null || service.status() == Service.LifeStatus.INACTIVE) {
-                lab.createService(spec(), definition, lab.random.nextInt(6));
+                fixture.createService(spec(), definition, fixture.random.nextInt(6));
             } else if (service.active()) {
-                boolean deploy = lab.random.nextBoolean();
+                boolean deploy = fixture.random.nextBoolean();
                 TaskDefinitionKey next = deploy ? definition : service.primary().taskDefinition();
-                lab.updateService(next, lab.random.nextInt(6), deploy);
+                fixture.updateService(next, fixture.random.nextInt(6), deploy);
             }
         }
 
         /** Of all kinds that there are. */
         private software.amazon.awssdk.services.ecs.model.Service spec() {
-            boolean daemon = lab.random.nextInt(3) == 0;
+            boolean daemon = fixture.random.nextInt(3) == 0;
             return software.amazon.awssdk.services.ecs.model.Service.builder()
                     .schedulingStrategy(daemon ? "DAEMON" : "REPLICA")
-                    .availabilityZoneRebalancing(lab.random.nextBoolean() ? "ENABLED" : "DISABLED")
+                    .availabilityZoneRebalancing(fixture.random.nextBoolean() ? "ENABLED" : "DISABLED")
                     .deploymentConfiguration(DeploymentConfiguration.builder()
                             .minimumHealthyPercent(50)
                             .maximumPercent(daemon ? 100 : 200)
@@ -211,13 +212,14 @@ class TransitionsPropertyTest {
         }
 
         private void reconcile() {
-            Service service = lab.state().services().get(Lab.WEB);
+            Service service = fixture.state().services().get(CoreFixture.WEB);
             if (service != null) {
-                var plan = Reconciler.next(lab.state(), service, lab.ids, lab.random);
+                var plan = Reconciler.next(fixture.state(), service, fixture.ids, fixture.random);
                 if (plan != null) {
-                    List<TaskId> protectedTasks = shielded();
-                    lab.apply(plan);
-                    assertThat(protectedTasks).allMatch(task -> lab.task(task).wanted());
+                    List<TaskId> protectedTasks = protectedTasks();
+                    fixture.apply(plan);
+                    assertThat(protectedTasks)
+                            .allMatch(task -> fixture.task(task).wanted());
                 }
             }
         }
@@ -226,34 +228,34 @@ class TransitionsPropertyTest {
          * Tasks that no scheduler may stop: nobody doubts their health in this test. One that is lost ends once another
          * runs in its place.
          */
-        private List<TaskId> shielded() {
-            return lab.state()
+        private List<TaskId> protectedTasks() {
+            return fixture.state()
                     .tasks()
                     .values()
-                    .filter(task -> task.isProtected(lab.state().nowMillis()) && !task.lost())
+                    .filter(task -> task.isProtected(fixture.state().nowMillis()) && !task.lost())
                     .map(Task::id)
                     .toList();
         }
 
         private void lose() {
             WorkerId id = any(workers);
-            var row = lab.state().workers().get(id);
+            var row = fixture.state().workers().get(id);
             if (row == null) {
                 return;
             }
-            long silent = lab.random.nextInt(4) * 30_000L;
-            lab.apply(new InstanceCommand.DisconnectWorker(id, row.session(), silent));
-            lab.apply(new InstanceCommand.LoseWorker(id, row.session(), silent));
+            long silent = fixture.random.nextInt(4) * 30_000L;
+            fixture.apply(new InstanceCommand.DisconnectWorker(id, row.session(), silent));
+            fixture.apply(new InstanceCommand.LoseWorker(id, row.session(), silent));
         }
 
         private void protect() {
             List<TaskId> tasks = List.of(anyTask(), anyTask());
-            lab.apply(new TaskCommand.ProtectTasks(tasks, lab.random.nextInt(3) * 60_000L));
+            fixture.apply(new TaskCommand.ProtectTasks(tasks, fixture.random.nextInt(3) * 60_000L));
         }
 
         /** Room for an important task that may never come. */
         private void makeRoom() {
-            Task victim = lab.state().tasks().get(anyTask());
+            Task victim = fixture.state().tasks().get(anyTask());
             if (victim != null) {
                 Launch launch = new Launch(
                         "family:important",
@@ -261,87 +263,88 @@ class TransitionsPropertyTest {
                         "EC2",
                         null,
                         false,
-                        Lab.tags(Map.of("gantry:priority", "90")),
+                        CoreFixture.tags(Map.of("gantry:priority", "90")),
                         false,
-                        Lab.SMALL);
+                        CoreFixture.SMALL);
                 var eviction = new TaskCommand.Eviction(victim.worker(), List.of(victim.id()));
-                lab.apply(new TaskCommand.MakeRoom(Lab.CLUSTER, launch, 2, List.of(eviction)));
+                fixture.apply(new TaskCommand.MakeRoom(CoreFixture.CLUSTER, launch, 2, List.of(eviction)));
             }
         }
 
         private void changeFaults() {
-            String id = "f-" + lab.random.nextInt(3);
+            String id = "f-" + fixture.random.nextInt(3);
             var fault = new RequestFault(id, "*", "ServerException", 1, 0, 0, null, 2, false, 0);
-            long lasts = lab.random.nextInt(3) * 30_000L;
-            lab.apply(new FaultState.AddRequestFault(fault, lasts));
-            lab.apply(new FaultState.UseRequestFault(id));
-            lab.apply(new FaultState.RemoveRequestFault(lab.random.nextInt(9) > 0 ? "f-0" : null));
+            long lasts = fixture.random.nextInt(3) * 30_000L;
+            fixture.apply(new FaultState.AddRequestFault(fault, lasts));
+            fixture.apply(new FaultState.UseRequestFault(id));
+            fixture.apply(new FaultState.RemoveRequestFault(fixture.random.nextInt(9) > 0 ? "f-0" : null));
         }
 
         private void rarely() {
-            switch (lab.random.nextInt(16)) {
+            switch (fixture.random.nextInt(16)) {
                 case 15 -> changeFaults();
                 case 13 -> tag();
                 case 14 -> deleteDefinitions();
-                case 9 -> lab.apply(new InstanceCommand.InterruptWorker(any(workers), 30_000));
+                case 9 -> fixture.apply(new InstanceCommand.InterruptWorker(any(workers), 30_000));
                 case 11 ->
-                    lab.apply(new InstanceCommand.DrainWorker(
+                    fixture.apply(new InstanceCommand.DrainWorker(
                             any(workers),
-                            lab.random.nextInt(3) * 40_000L,
-                            lab.random.nextBoolean() ? new Rate(1, 20_000) : null));
+                            fixture.random.nextInt(3) * 40_000L,
+                            fixture.random.nextBoolean() ? new Rate(1, 20_000) : null));
                 case 12 -> makeRoom();
-                case 0 -> lab.apply(new ServiceCommand.DeleteService(Lab.WEB, true));
-                case 1 -> lab.apply(new InstanceCommand.DeregisterWorker(any(workers), true));
+                case 0 -> fixture.apply(new ServiceCommand.DeleteService(CoreFixture.WEB, true));
+                case 1 -> fixture.apply(new InstanceCommand.DeregisterWorker(any(workers), true));
                 case 2 -> {
                     TaskDefinitionKey old = any(definitions);
-                    lab.apply(new DefinitionCommand.DeregisterTaskDefinition(old));
+                    fixture.apply(new DefinitionCommand.DeregisterTaskDefinition(old));
                     definitions.remove(old);
-                    definitions.add(lab.definition(old.family(), Lab.SMALL));
+                    definitions.add(fixture.definition(old.family(), CoreFixture.SMALL));
                 }
-                case 3 -> lab.pass(Duration.ofHours(2));
-                case 4 -> lab.apply(new InstanceCommand.SetWorkerStatus(List.of(any(workers)), Worker.Status.DRAINING));
-                case 5 -> lab.apply(new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
+                case 3 -> fixture.pass(Duration.ofHours(2));
+                case 4 ->
+                    fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(any(workers)), Worker.Status.DRAINING));
+                case 5 -> fixture.apply(new InstanceCommand.SetWorkerStatus(workers, Worker.Status.ACTIVE));
                 case 6 ->
-                    lab.apply(new Command.SetPolicy(new Policy(
-                            (1 + lab.random.nextInt(5)) * 3_600_000L,
+                    fixture.apply(new Command.SetPolicy(new Policy(
+                            (1 + fixture.random.nextInt(5)) * 3_600_000L,
                             15_000,
-                            lab.random.nextInt(3) * 30_000L - 1,
-                            lab.random.nextBoolean())));
+                            fixture.random.nextInt(3) * 30_000L - 1,
+                            fixture.random.nextBoolean())));
                 case 8 -> {
-                    var attribute =
-                            new InstanceCommand.NamedAttribute(any(workers), "custom" + lab.random.nextInt(12), "v");
-                    lab.apply(
-                            lab.random.nextInt(3) == 0
+                    var attribute = new InstanceCommand.NamedAttribute(
+                            any(workers), "custom" + fixture.random.nextInt(12), "v");
+                    fixture.apply(
+                            fixture.random.nextInt(3) == 0
                                     ? new InstanceCommand.DeleteAttributes(List.of(attribute))
                                     : new InstanceCommand.PutAttributes(List.of(attribute, attribute)));
                 }
                 case 7 -> {
                     WorkerId worker = any(workers);
-                    if (lab.state().workers().get(worker) != null) {
+                    if (fixture.state().workers().get(worker) != null) {
                         List<String> gpus = List.of("g2", "g0", "g7", "g1");
-                        lab.reregister(worker, gpus.subList(0, lab.random.nextInt(5)));
+                        fixture.reregister(worker, gpus.subList(0, fixture.random.nextInt(5)));
                     }
                 }
                 default -> {
                     WorkerId worker = any(workers);
-                    var row = lab.state().workers().get(worker);
+                    var row = fixture.state().workers().get(worker);
                     if (row != null && row.connected()) {
-                        lab.apply(new InstanceCommand.ReconcileWorker(worker, row.session(), List.of(anyTask())));
+                        fixture.apply(new InstanceCommand.ReconcileWorker(worker, row.session(), List.of(anyTask())));
                     }
                 }
             }
         }
 
         private void tag() {
-            Taggable resource = switch (lab.random.nextInt(4)) {
-                case 0 -> Taggable.of(Taggable.Kind.SERVICE, Lab.WEB);
+            Taggable resource = switch (fixture.random.nextInt(4)) {
+                case 0 -> Taggable.of(Taggable.Kind.SERVICE, CoreFixture.WEB);
                 case 1 -> Taggable.of(Taggable.Kind.TASK, anyTask());
                 case 2 -> Taggable.of(Taggable.Kind.CONTAINER_INSTANCE, any(workers));
-                default -> Taggable.of(Taggable.Kind.CLUSTER, Lab.CLUSTER);
+                default -> Taggable.of(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER);
             };
-            String key = lab.random.nextBoolean() ? DisconnectPolicy.TAG : "k" + lab.random.nextInt(60);
-            lab.apply(
-                    lab.random.nextInt(4) == 0
+            String key = fixture.random.nextBoolean() ? DisconnectPolicy.TAG : "k" + fixture.random.nextInt(60);
+            fixture.apply(
+                    fixture.random.nextInt(4) == 0
                             ? new ClusterCommand.UntagResource(resource, List.of(key))
                             : new ClusterCommand.TagResource(
                                     resource,
@@ -349,16 +352,16 @@ class TransitionsPropertyTest {
         }
 
         private void deleteDefinitions() {
-            List<TaskDefinitionKey> all = lab.state()
+            List<TaskDefinitionKey> all = fixture.state()
                     .taskDefinitions()
                     .values()
                     .map(TaskDefinitionRow::key)
                     .toList();
-            lab.apply(new DefinitionCommand.DeleteTaskDefinitions(List.of(any(all), any(all))));
+            fixture.apply(new DefinitionCommand.DeleteTaskDefinitions(List.of(any(all), any(all))));
         }
 
         private <T> T any(List<T> all) {
-            return all.get(lab.random.nextInt(all.size()));
+            return all.get(fixture.random.nextInt(all.size()));
         }
     }
 }

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the task payloads that a session would send to an agent. */
-public final class Told {
+public final class AgentPayloads {
 
-    private Told() {}
+    private AgentPayloads() {}
 
     /** The payload that runs a task, without its secrets. */
     public static AcsTask of(ClusterState state, Task task) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.NamedAttribute;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.PutAttributes;
@@ -20,24 +20,33 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks that apply rejects a proposed placement that violates a constraint. */
-class ConstraintsJudgedTest {
-    private final Lab lab = new Lab(9);
-    private final TaskDefinitionKey app = lab.definition("app", Lab.SMALL);
-    private final WorkerId worker = lab.worker(4096, 4096, Map.of("disk", "hdd"));
+class ConstraintValidationTest {
+    private final CoreFixture fixture = new CoreFixture(9);
+    private final TaskDefinitionKey app = fixture.definition("app", CoreFixture.SMALL);
+    private final WorkerId worker = fixture.worker(4096, 4096, Map.of("disk", "hdd"));
 
     private EcsReply.Started run(boolean distinct, String... memberOf) {
-        RunTasks run = lab.run(app, worker, null);
+        RunTasks run = fixture.run(app, worker, null);
         var launch = new Launch(
-                "family:app", null, "EC2", null, false, List.of(), distinct, Lab.SMALL, null, List.of(memberOf));
-        Reply reply = lab.apply(new RunTasks(run.cluster(), app, null, "", false, launch, run.starts()));
-        Audit.check(lab.state());
+                "family:app",
+                null,
+                "EC2",
+                null,
+                false,
+                List.of(),
+                distinct,
+                CoreFixture.SMALL,
+                null,
+                List.of(memberOf));
+        Reply reply = fixture.apply(new RunTasks(run.cluster(), app, null, "", false, launch, run.starts()));
+        StateInvariants.check(fixture.state());
         return (EcsReply.Started) reply;
     }
 
     @Test
     void aMachineThatIsNoMemberTakesNoTask() {
         assertThat(run(false, "attribute:disk == ssd").refused()).hasSize(1);
-        lab.apply(new PutAttributes(List.of(new NamedAttribute(worker, "disk", "ssd"))));
+        fixture.apply(new PutAttributes(List.of(new NamedAttribute(worker, "disk", "ssd"))));
         assertThat(run(false, "attribute:disk == ssd").started()).hasSize(1);
         assertThat(run(false, "attribute:disk == ssd", "not(task:group == family:app)")
                         .refused())
@@ -47,9 +56,9 @@ class ConstraintsJudgedTest {
     @Test
     void distinctInstanceCountsTasksThatShouldRun() {
         TaskId first = run(true).started().getFirst();
-        lab.observe(first, Status.RUNNING, null);
+        fixture.observe(first, Status.RUNNING, null);
         assertThat(run(true).refused()).hasSize(1);
-        lab.apply(new StopTask(first, "UserInitiated", "enough"));
+        fixture.apply(new StopTask(first, "UserInitiated", "enough"));
         assertThat(run(true).started()).hasSize(1);
     }
 }

@@ -57,7 +57,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 
 /** A single-node installation in virtual time, with SDK clients that call it. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
-public final class Office {
+public final class ApiFixture {
     static final String ACCOUNT = "123456789012";
     static final String ARN = "arn:aws:ecs:us-east-1:" + ACCOUNT + ':';
 
@@ -76,12 +76,12 @@ public final class Office {
 
     final StsClient sts;
 
-    Office() {
+    ApiFixture() {
         this((_, _) -> List.of());
     }
 
     /** An installation that also serves the APIs of services above ECS. */
-    public Office(BiFunction<NodeContext, ApiContext, List<Api>> otherApis) {
+    public ApiFixture(BiFunction<NodeContext, ApiContext, List<Api>> otherApis) {
         this(new VirtualTime(), ClusterState.EMPTY, otherApis);
         submit(new Command.RaiseLevel(Release.OWN.level()));
         submit(new Command.FoundRealm(
@@ -89,11 +89,11 @@ public final class Office {
     }
 
     /** Starts from an existing state; the same requests give the same ids. */
-    Office(VirtualTime time, ClusterState state) {
+    ApiFixture(VirtualTime time, ClusterState state) {
         this(time, state, (_, _) -> List.of());
     }
 
-    private Office(VirtualTime time, ClusterState state, BiFunction<NodeContext, ApiContext, List<Api>> otherApis) {
+    private ApiFixture(VirtualTime time, ClusterState state, BiFunction<NodeContext, ApiContext, List<Api>> otherApis) {
         this.time = time;
         this.log = new LocalLog(time, state.state());
         this.ids = new IdSource(time, new Random(1 + state.sequence()));
@@ -182,7 +182,7 @@ public final class Office {
     }
 
     /** Creates a cluster. */
-    public Office withCluster(String name) {
+    public ApiFixture withCluster(String name) {
         ecs.createCluster(r -> r.clusterName(name));
         return this;
     }

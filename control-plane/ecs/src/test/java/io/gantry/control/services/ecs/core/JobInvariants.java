@@ -11,8 +11,8 @@ import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 
 /** Checks the invariants of jobs, their tasks and their indexes. */
-final class JobAudit {
-    private JobAudit() {}
+final class JobInvariants {
+    private JobInvariants() {}
 
     static void check(ClusterState state) {
         Jobs jobs = state.jobs();

@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.api;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.wire.Shape.Member;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -14,11 +14,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Sends requests of one operation that differ from valid ones in one member. */
-final class Trial {
+final class MemberProbe {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    private final List<Chapter> chapters;
-    private final IdentityHashMap<Chapter, Effect> expected = new IdentityHashMap<>();
+    private final List<RecordedCall> recordings;
+    private final IdentityHashMap<RecordedCall, RequestEffect> expected = new IdentityHashMap<>();
 
     /** How a member is handled. */
     enum Kind {
@@ -41,14 +41,15 @@ final class Trial {
      */
     record Outcome(Kind kind, String detail) {}
 
-    Trial(List<Chapter> chapters) {
-        this.chapters = chapters;
-        chapters.forEach(each -> expected.put(each, Effect.of(each, each.call().request())));
+    MemberProbe(List<RecordedCall> recordings) {
+        this.recordings = recordings;
+        recordings.forEach(
+                each -> expected.put(each, RequestEffect.of(each, each.call().request())));
     }
 
     /** Whether none of the valid requests has a member. */
     boolean lacks(MemberPath path) {
-        return chapters.stream()
+        return recordings.stream()
                 .allMatch(each -> path.owners(each.call().request()).isEmpty());
     }
 
@@ -57,13 +58,13 @@ final class Trial {
     }
 
     private Outcome added(MemberPath path) {
-        Chapter closest = chapters.stream()
+        RecordedCall closest = recordings.stream()
                 .max(Comparator.comparingInt(each -> path.depth(each.call().request())))
                 .orElseThrow();
         ObjectNode request = closest.call().request().deepCopy();
         int depth = path.depth(request);
         path.addTo(request);
-        Effect effect = Effect.of(closest, request);
+        RequestEffect effect = RequestEffect.of(closest, request);
         List<String> added = path.members().subList(depth, path.members().size()).stream()
                 .map(Member::name)
                 .toList();
@@ -76,16 +77,16 @@ final class Trial {
         var kinds = new TreeSet<Kind>();
         var refused = new TreeSet<String>();
         var taken = new TreeSet<String>();
-        for (Chapter chapter : chapters) {
-            int places = path.owners(chapter.call().request()).size();
+        for (RecordedCall recording : recordings) {
+            int places = path.owners(recording.call().request()).size();
             for (int place = 0; place < places; place++) {
                 JsonNode value =
-                        path.owners(chapter.call().request()).get(place).path(path.name());
+                        path.owners(recording.call().request()).get(place).path(path.name());
                 taken.add(value.isArray() ? value.path(0).asString("") : value.asString(""));
                 if (!kinds.contains(Kind.ACTS)
                         || (place == 0 && !path.member().knownValues().isEmpty())) {
                     for (JsonNode other : others(path.member(), value)) {
-                        Kind kind = kind(chapter, path, place, other, refused);
+                        Kind kind = kind(recording, path, place, other, refused);
                         kinds.add(kind);
                         if (kind == Kind.ACTS && path.member().knownValues().isEmpty()) {
                             break;
@@ -115,16 +116,16 @@ final class Trial {
         return "`" + String.join("`, `", values) + '`';
     }
 
-    private Kind kind(Chapter chapter, MemberPath path, int place, JsonNode other, Set<String> refused) {
-        ObjectNode request = chapter.call().request().deepCopy();
+    private Kind kind(RecordedCall recording, MemberPath path, int place, JsonNode other, Set<String> refused) {
+        ObjectNode request = recording.call().request().deepCopy();
         ObjectNode owner = path.owners(request).get(place);
         if (other.isNull()) {
             owner.remove(path.name());
         } else {
             owner.set(path.name(), other);
         }
-        Effect effect = Effect.of(chapter, request);
-        Effect baseline = Check.present(expected.get(chapter), chapter);
+        RequestEffect effect = RequestEffect.of(recording, request);
+        RequestEffect baseline = Check.present(expected.get(recording), recording);
         if (!effect.error().equals(baseline.error())) {
             String text = other.isArray() ? other.path(0).asString("") : other.asString("");
             if (effect.error().contains("with value '" + text + "' is not supported")

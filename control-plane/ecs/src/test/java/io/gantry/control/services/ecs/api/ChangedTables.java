@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Objects;
 
 /** Compares two states, ignoring the number of commands and the time. */
-final class Rows {
+final class ChangedTables {
 
-    private Rows() {}
+    private ChangedTables() {}
 
     /** The names of the tables that differ between two states. */
     static List<String> changed(ClusterState before, ClusterState after) {

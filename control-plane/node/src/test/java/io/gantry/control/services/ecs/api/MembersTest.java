@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * reason, or refused by its name; {@code docs/reference/ecs-api.md} lists them all. It is made by
  *
  * <pre>
- * mvn -pl control-plane/ecs -am test -Dtest=MembersTest -Dsurefire.failIfNoSpecifiedTests=false \
+ * mvn -pl control-plane/node -am test -Dtest=MembersTest -Dsurefire.failIfNoSpecifiedTests=false \
  *     -Dgantry.members=write
  * </pre>
  */
@@ -36,7 +36,7 @@ class MembersTest {
      */
     @Test
     void noMemberIsIgnored() {
-        assertThat(MEMBERS.complaints()).isEmpty();
+        assertThat(MEMBERS.problems()).isEmpty();
     }
 
     @Test
@@ -46,11 +46,11 @@ class MembersTest {
 
     @Test
     void whatIsNotServedIsRefusedByName() {
-        var office = new Office();
+        var fixture = new ApiFixture();
         assertThat(MemberTable.notServed()).contains("CreateGateway").allSatisfy(operation -> {
-            HttpReply reply = office.send(operation, "{}".getBytes(StandardCharsets.UTF_8));
+            HttpReply reply = fixture.send(operation, "{}".getBytes(StandardCharsets.UTF_8));
             assertThat(reply.status()).isEqualTo(404);
-            assertThat(Story.text(reply))
+            assertThat(RequestCorpus.text(reply))
                     .contains("UnknownOperationException", "The operation " + operation + " is not supported");
         });
     }

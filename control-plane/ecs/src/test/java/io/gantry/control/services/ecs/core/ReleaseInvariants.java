@@ -11,9 +11,9 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
 import java.util.HashSet;
 
 /** Checks that services, their revisions and their service deployments are consistent. */
-final class ReleaseAudit {
+final class ReleaseInvariants {
 
-    private ReleaseAudit() {}
+    private ReleaseInvariants() {}
 
     static void check(ClusterState state) {
         state.services().values().forEach(service -> check(state, service));

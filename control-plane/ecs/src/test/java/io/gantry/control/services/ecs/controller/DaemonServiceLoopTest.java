@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.World;
+import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -18,92 +18,97 @@ import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /** Tests the service loop with a daemon service, as workers join and drain and the leader changes. */
-class FleetTest {
-    private final World world = new World();
+class DaemonServiceLoopTest {
+    private final ClusterFixture cluster = new ClusterFixture();
     private ServiceLoop loop = loop();
 
     private ServiceLoop loop() {
-        return new ServiceLoop(world.log, world.log, world.time, world.ids, world.random);
+        return new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random);
     }
 
     @BeforeEach
     void begin() {
-        world.log.addListener(new Notices(() -> loop));
+        cluster.log.addListener(new DirtyKeyListener(() -> loop));
         loop.start();
-        world.log.apply(new ServiceCommand.CreateService(
-                World.WEB,
+        cluster.log.apply(new ServiceCommand.CreateService(
+                ClusterFixture.WEB,
                 Service.builder()
-                        .serviceName(World.WEB.name())
+                        .serviceName(ClusterFixture.WEB.name())
                         .schedulingStrategy(SchedulingStrategy.DAEMON)
                         .deploymentConfiguration(
                                 each -> each.maximumPercent(100).minimumHealthyPercent(0))
                         .build(),
                 0,
                 List.of(),
-                world.definition,
-                world.ids.deployment(),
+                cluster.definition,
+                cluster.ids.deployment(),
                 null,
                 ""));
-        rest();
+        advance();
     }
 
-    private void rest() {
-        world.time.advance(Duration.ofMillis(100));
+    private void advance() {
+        cluster.time.advance(Duration.ofMillis(100));
     }
 
     private WorkerId join() {
-        WorkerId worker = world.worker();
-        world.connect(worker);
-        rest();
+        WorkerId worker = cluster.worker();
+        cluster.connect(worker);
+        advance();
         return worker;
     }
 
     private List<Task> on(WorkerId worker) {
-        return world.log.ecs().aliveOn(worker).filter(Task::wanted).toList();
+        return cluster.log.ecs().aliveOn(worker).filter(Task::wanted).toList();
     }
 
-    private void obey() {
-        world.log
+    private void runAgents() {
+        cluster.log
                 .ecs()
-                .aliveOf(World.WEB)
+                .aliveOf(ClusterFixture.WEB)
                 .toList()
-                .forEach(task -> world.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
-        rest();
+                .forEach(task -> cluster.observe(task.id(), task.wanted() ? Status.RUNNING : Status.STOPPED));
+        advance();
     }
 
     @Test
     void aMachineHasItsTaskAsSoonAsItConnects() {
         assertThat(on(join())).hasSize(1);
         assertThat(on(join())).hasSize(1);
-        assertThat(world.log.ecs().aliveOf(World.WEB)).hasSize(2);
+        assertThat(cluster.log.ecs().aliveOf(ClusterFixture.WEB)).hasSize(2);
     }
 
     @Test
     void anotherLeaderGoesOnInTheMiddleOfAnUpdate() {
         List<WorkerId> workers = List.of(join(), join());
-        obey();
-        var service = Check.present(world.log.ecs().services().get(World.WEB), World.WEB);
-        world.log.apply(new ServiceCommand.UpdateService(
-                World.WEB, service.version(), service.spec(), 2, world.definition, world.ids.deployment()));
-        rest();
+        runAgents();
+        var service = Check.present(cluster.log.ecs().services().get(ClusterFixture.WEB), ClusterFixture.WEB);
+        cluster.log.apply(new ServiceCommand.UpdateService(
+                ClusterFixture.WEB,
+                service.version(),
+                service.spec(),
+                2,
+                cluster.definition,
+                cluster.ids.deployment()));
+        advance();
         assertThat(workers).allMatch(worker -> on(worker).isEmpty());
         loop.stop();
         loop = loop();
         loop.start();
-        obey();
+        runAgents();
         assertThat(workers).allMatch(worker -> on(worker).size() == 1);
     }
 
     @Test
     void aMachineThatDrainsLosesItsTaskWhenTheOthersAreGone() {
         WorkerId worker = join();
-        obey();
-        var job = world.run(worker);
-        world.log.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
-        rest();
+        runAgents();
+        var job = cluster.run(worker);
+        cluster.log.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), Worker.Status.DRAINING));
+        advance();
         assertThat(on(worker)).hasSize(2);
-        world.observe(job, Status.STOPPED);
-        rest();
+        cluster.observe(job, Status.STOPPED);
+        advance();
         assertThat(on(worker)).isEmpty();
     }
 }

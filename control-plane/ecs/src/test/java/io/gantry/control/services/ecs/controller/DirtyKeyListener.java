@@ -7,7 +7,7 @@ import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.util.function.Supplier;
 
 /** Marks the keys that each applied command changes as dirty in the current leader's loop. */
-record Notices(Supplier<ServiceLoop> leader) implements Replica.Listener {
+record DirtyKeyListener(Supplier<ServiceLoop> leader) implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         leader.get().markDirty(DirtyKeys.of(changes));

@@ -1,9 +1,9 @@
 package io.gantry.control.services.ecs.api;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.services.ecs.agent.Told;
-import io.gantry.control.services.ecs.api.Story.Call;
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.agent.AgentPayloads;
+import io.gantry.control.services.ecs.api.RequestCorpus.Call;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.List;
 import java.util.Locale;
@@ -20,34 +20,35 @@ import tools.jackson.databind.node.ObjectNode;
  * @param done the tasks with their placement and payloads, and the ECS Exec commands; for a read, its response
  * @param shown the responses, and all stored rows that can be described
  */
-record Effect(String error, String done, String shown) {
-    private static final Pattern CHANCE = Pattern.compile("[0-9a-f]{32}|[0-9]{19}");
+record RequestEffect(String error, String done, String shown) {
+    private static final Pattern RANDOM_ID = Pattern.compile("[0-9a-f]{32}|[0-9]{19}");
 
-    static Effect of(Chapter chapter, ObjectNode request) {
-        Office office = chapter.office();
-        HttpReply reply = Story.send(office, new Call(chapter.operation(), request));
-        String answer = Story.text(reply);
+    static RequestEffect of(RecordedCall recording, ObjectNode request) {
+        ApiFixture fixture = recording.fixture();
+        HttpReply reply = RequestCorpus.send(fixture, new Call(recording.operation(), request));
+        String answer = RequestCorpus.text(reply);
         if (reply.status() != 200) {
-            return new Effect(answer, "", "");
+            return new RequestEffect(answer, "", "");
         }
-        if (isRead(chapter.operation())) {
-            return new Effect("", answer, "");
+        if (isRead(recording.operation())) {
+            return new RequestEffect("", answer, "");
         }
-        Set<String> machines = chapter.before()
+        Set<String> machines = recording
+                .before()
                 .workers()
                 .values()
                 .map(worker -> worker.id().toString())
                 .collect(Collectors.toSet());
-        for (Call call : chapter.then()) {
-            answer += Story.text(Story.send(office, call));
-            Life.of(office, 1);
+        for (Call call : recording.then()) {
+            answer += RequestCorpus.text(RequestCorpus.send(fixture, call));
+            ClusterDriver.runRounds(fixture, 1);
         }
-        Life.of(office, 3);
-        ClusterState state = office.log.ecs();
-        return new Effect(
+        ClusterDriver.runRounds(fixture, 3);
+        ClusterState state = fixture.log.ecs();
+        return new RequestEffect(
                 "",
-                withoutChance(done(state) + office.commands, machines),
-                withoutChance(answer + kept(state), machines));
+                maskRandomIds(done(state) + fixture.commands, machines),
+                maskRandomIds(answer + kept(state), machines));
     }
 
     private static boolean isRead(String operation) {
@@ -58,7 +59,7 @@ record Effect(String error, String done, String shown) {
         return state.tasks()
                 .values()
                 .map(task -> "%s %s %s %s"
-                        .formatted(task.worker(), task.wanted(), task.executeCommand(), Told.of(state, task)))
+                        .formatted(task.worker(), task.wanted(), task.executeCommand(), AgentPayloads.of(state, task)))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -82,8 +83,8 @@ record Effect(String error, String done, String shown) {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String withoutChance(String text, Set<String> machines) {
-        return CHANCE.matcher(text).replaceAll(found -> machines.contains(found.group()) ? found.group() : "?");
+    private static String maskRandomIds(String text, Set<String> machines) {
+        return RANDOM_ID.matcher(text).replaceAll(found -> machines.contains(found.group()) ? found.group() : "?");
     }
 
     /** Whether the error names one of these members, other than in a generic validation error. */

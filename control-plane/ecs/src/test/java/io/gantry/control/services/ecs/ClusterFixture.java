@@ -41,7 +41,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 /**
  * A log and a live store in virtual time, with one cluster and one task definition, for tests of loops and sessions.
  */
-public final class World {
+public final class ClusterFixture {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
     private static final Footprint SMALL = new Footprint(new Resources(256, 128), List.of(), List.of());
@@ -53,7 +53,7 @@ public final class World {
     public final IdSource ids = new IdSource(time, random);
     public final TaskDefinitionKey definition;
 
-    public World() {
+    public ClusterFixture() {
         log.apply(new Command.FoundRealm(
                 new InstallationIdentity("us-east-1", "123456789012", new InstallationIdentity.AccessKey("A", "S"))));
         log.apply(new ClusterCommand.CreateCluster(

@@ -29,20 +29,20 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Recomputes from scratch, and checks, everything that transitions maintain incrementally. */
-public final class Audit {
+public final class StateInvariants {
 
-    private Audit() {}
+    private StateInvariants() {}
 
     /** Checks all regions and accounts. */
     public static void check(ClusterState state) {
-        state.everywhere().forEach(Audit::checkAlone);
+        state.everywhere().forEach(StateInvariants::checkAccountRegion);
         state.state()
                 .regions()
                 .forEach((namespace, there) ->
                         assertThat(there.rows()).as("%s", namespace).isPositive());
     }
 
-    private static void checkAlone(ClusterState state) {
+    private static void checkAccountRegion(ClusterState state) {
         List<Task> tasks = state.tasks().values().toList();
         assertThat(state.tasksByCluster().size()).isEqualTo(tasks.size());
         assertThat(state.tasksByWorker().size()).isEqualTo(tasks.size());
@@ -54,9 +54,9 @@ public final class Audit {
         assertThat(state.services().values().flatMap(service -> state.aliveOf(service.key())))
                 .containsExactlyInAnyOrderElementsOf(tasks.stream()
                         .filter(task -> task.alive() && task.service() != null)
-                        .filter(task -> !ManagedAudit.isDaemons(task))
+                        .filter(task -> !ManagedDaemonInvariants.isDaemons(task))
                         .toList());
-        ManagedAudit.check(state);
+        ManagedDaemonInvariants.check(state);
         assertThat(protections(state))
                 .containsExactlyInAnyOrderElementsOf(tasks.stream()
                         .filter(task -> task.protectedUntilMillis() != 0)
@@ -66,13 +66,13 @@ public final class Audit {
         state.clusters().forEach((name, cluster) -> check(state, cluster));
         state.clusters().forEach((name, _) -> checkZoneIndexes(state, name));
         state.services().forEach((key, service) -> check(state, service));
-        ReleaseAudit.check(state);
-        JobAudit.check(state);
-        assertThat(state.daemons().size())
-                .isEqualTo((int) state.services().values().filter(Audit::daemon).count());
+        ReleaseInvariants.check(state);
+        JobInvariants.check(state);
+        assertThat(state.daemons().size()).isEqualTo((int)
+                state.services().values().filter(StateInvariants::daemon).count());
         assertThat(state.clusters().values().map(Cluster::name).flatMap(state::daemonsOf))
-                .allMatch(Audit::daemon);
-        tasks.forEach(Audit::check);
+                .allMatch(StateInvariants::daemon);
+        tasks.forEach(StateInvariants::check);
         checkDefinitions(state, tasks);
         state.state().get(FaultState.TABLE).forEach((id, fault) -> check(state, fault));
     }

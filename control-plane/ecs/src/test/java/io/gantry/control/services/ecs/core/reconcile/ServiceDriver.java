@@ -3,8 +3,8 @@ package io.gantry.control.services.ecs.core.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
@@ -13,24 +13,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Simulates the leader and the agents for the one service of a {@link Lab}. */
-final class Crew {
-    private final Lab lab;
-    private int fewestHealthy = Integer.MAX_VALUE;
-    private int mostAlive;
+/** Simulates the leader and the agents for the one service of a {@link CoreFixture}. */
+final class ServiceDriver {
+    private final CoreFixture fixture;
+    private int minHealthy = Integer.MAX_VALUE;
+    private int maxAlive;
     private final Set<TaskDefinitionKey> broken = new HashSet<>();
 
-    Crew(Lab lab) {
-        this.lab = lab;
-        lab.apply(new Command.RaiseLevel(2));
+    ServiceDriver(CoreFixture fixture) {
+        this.fixture = fixture;
+        fixture.apply(new Command.RaiseLevel(2));
     }
 
     /** Tasks of a definition never reach RUNNING from now on. */
-    void breaks(TaskDefinitionKey definition) {
+    void breakDefinition(TaskDefinitionKey definition) {
         broken.add(definition);
     }
 
-    void mends(TaskDefinitionKey definition) {
+    void heal(TaskDefinitionKey definition) {
         broken.remove(definition);
     }
 
@@ -43,10 +43,10 @@ final class Crew {
         int quiet = 0;
         for (int i = 0; i < 200 && quiet < 5; i++) {
             boolean planned = reconcile();
-            boolean observed = obey();
-            lab.pass(Duration.ofSeconds(10));
-            Audit.check(lab.state());
-            watch();
+            boolean observed = runAgents();
+            fixture.pass(Duration.ofSeconds(10));
+            StateInvariants.check(fixture.state());
+            trackBounds();
             quiet = planned || observed ? 0 : quiet + 1;
         }
         assertThat(quiet).as("converged").isEqualTo(5);
@@ -54,54 +54,54 @@ final class Crew {
 
     /** Applies the next plan; returns whether there was one. */
     boolean reconcile() {
-        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        var plan = Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random);
         if (plan == null) {
             return false;
         }
-        lab.apply(plan);
-        watch();
+        fixture.apply(plan);
+        trackBounds();
         return true;
     }
 
     /** Reports pending and stopping tasks as their agents would; returns whether there were any. */
-    boolean obey() {
-        List<Task> unreported = lab.state()
-                .tasksOf(Lab.WEB)
+    boolean runAgents() {
+        List<Task> unreported = fixture.state()
+                .tasksOf(CoreFixture.WEB)
                 .filter(Task::alive)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
                 .toList();
         unreported.forEach(task ->
-                lab.observe(task.id(), runs(task) ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
+                fixture.observe(task.id(), runs(task) ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : 143));
         return !unreported.isEmpty();
     }
 
-    private void watch() {
-        ServiceTasks serviceTasks = ServiceTasks.of(lab.state(), lab.service());
-        fewestHealthy = Math.min(fewestHealthy, serviceTasks.healthy());
-        mostAlive = Math.max(mostAlive, serviceTasks.alive());
+    private void trackBounds() {
+        ServiceTasks serviceTasks = ServiceTasks.of(fixture.state(), fixture.service());
+        minHealthy = Math.min(minHealthy, serviceTasks.healthy());
+        maxAlive = Math.max(maxAlive, serviceTasks.alive());
     }
 
     /** Resets the observed minimum and maximum. */
-    void watchAnew() {
-        fewestHealthy = Integer.MAX_VALUE;
-        mostAlive = 0;
+    void resetBounds() {
+        minHealthy = Integer.MAX_VALUE;
+        maxAlive = 0;
     }
 
-    int fewestHealthy() {
-        return fewestHealthy;
+    int minHealthy() {
+        return minHealthy;
     }
 
-    int mostAlive() {
-        return mostAlive;
+    int maxAlive() {
+        return maxAlive;
     }
 
     /** The newest event of the service. */
-    String said() {
-        return lab.service().events().getFirst().message();
+    String latestEvent() {
+        return fixture.service().events().getFirst().message();
     }
 
     /** Tasks that should run, in the order in which they were made. */
     List<Task> wanted() {
-        return lab.state().aliveOf(Lab.WEB).filter(Task::wanted).toList();
+        return fixture.state().aliveOf(CoreFixture.WEB).filter(Task::wanted).toList();
     }
 }

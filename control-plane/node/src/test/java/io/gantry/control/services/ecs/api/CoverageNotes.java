@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a file of notes on behaviour that sending requests cannot reveal. Each line names the test that covers it, or
  * gives the text for the documentation.
  */
-final class Notes {
+final class CoverageNotes {
     private static final String ROOT = "io.gantry.control.";
 
     private final Map<String, Note> notes = new HashMap<>();
@@ -28,8 +28,8 @@ final class Notes {
     /** The documentation's text for a key. */
     record Note(String words) {}
 
-    Notes(String resource) {
-        try (InputStream in = Check.present(Notes.class.getResourceAsStream(resource), resource)) {
+    CoverageNotes(String resource) {
+        try (InputStream in = Check.present(CoverageNotes.class.getResourceAsStream(resource), resource)) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))

@@ -6,7 +6,7 @@ import io.gantry.common.check.Check;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AvailabilityZoneRebalancing;
 
-/** Deploys the service of a {@link Lab} with task sets, as an external deployment controller would. */
-final class Sets {
-    private final Lab lab;
+/** Deploys the service of a {@link CoreFixture} with task sets, as an external deployment controller would. */
+final class TaskSetDriver {
+    private final CoreFixture fixture;
 
-    Sets(Lab lab) {
-        this.lab = lab;
+    TaskSetDriver(CoreFixture fixture) {
+        this.fixture = fixture;
     }
 
     /** A service that has no task sets yet. */
@@ -33,11 +33,11 @@ final class Sets {
                 .deploymentController(d -> d.type("EXTERNAL"))
                 .launchType("EC2")
                 .build();
-        lab.apply(new ServiceCommand.CreateService(Lab.WEB, spec, desired, List.of(), null, 0, null, ""));
+        fixture.apply(new ServiceCommand.CreateService(CoreFixture.WEB, spec, desired, List.of(), null, 0, null, ""));
     }
 
     void rebalance() {
-        Service service = lab.service();
+        Service service = fixture.service();
         update(
                 service.spec().toBuilder()
                         .availabilityZoneRebalancing(AvailabilityZoneRebalancing.ENABLED)
@@ -45,13 +45,13 @@ final class Sets {
                 service.desiredCount());
     }
 
-    void desire(int count) {
-        update(lab.service().spec(), count);
+    void setDesiredCount(int count) {
+        update(fixture.service().spec(), count);
     }
 
     private void update(software.amazon.awssdk.services.ecs.model.Service spec, int desired) {
-        Reply reply = lab.apply(
-                new ServiceCommand.UpdateService(Lab.WEB, lab.service().version(), spec, desired, null, 0));
+        Reply reply = fixture.apply(new ServiceCommand.UpdateService(
+                CoreFixture.WEB, fixture.service().version(), spec, desired, null, 0));
         assertThat(reply).isInstanceOf(Reply.Done.class);
     }
 
@@ -61,13 +61,13 @@ final class Sets {
 
     long create(
             TaskDefinitionKey definition, Consumer<software.amazon.awssdk.services.ecs.model.TaskSet.Builder> change) {
-        Reply reply = lab.apply(creation(definition, null, change));
+        Reply reply = fixture.apply(creation(definition, null, change));
         assertThat(reply).isInstanceOf(EcsReply.TaskSetMade.class);
         return ((EcsReply.TaskSetMade) reply).number();
     }
 
     Reply tryCreate(TaskDefinitionKey definition, double percent, @Nullable Token token) {
-        return lab.apply(creation(definition, percent, token));
+        return fixture.apply(creation(definition, percent, token));
     }
 
     Command creation(TaskDefinitionKey definition, double percent, @Nullable Token token) {
@@ -84,8 +84,8 @@ final class Sets {
                 .scale(TaskSet.percent(100));
         change.accept(spec);
         return new ServiceCommand.CreateTaskSet(
-                Lab.WEB,
-                lab.ids.deployment(),
+                CoreFixture.WEB,
+                fixture.ids.deployment(),
                 definition,
                 spec.build(),
                 List.of(),
@@ -94,19 +94,19 @@ final class Sets {
     }
 
     Reply scale(long set, double percent) {
-        return lab.apply(new ServiceCommand.ScaleTaskSet(Lab.WEB, set, TaskSet.percent(percent)));
+        return fixture.apply(new ServiceCommand.ScaleTaskSet(CoreFixture.WEB, set, TaskSet.percent(percent)));
     }
 
-    Reply lead(long set) {
-        return lab.apply(new ServiceCommand.LeadTaskSet(Lab.WEB, set));
+    Reply makePrimary(long set) {
+        return fixture.apply(new ServiceCommand.LeadTaskSet(CoreFixture.WEB, set));
     }
 
     Reply delete(long set, boolean force) {
-        return lab.apply(new ServiceCommand.DeleteTaskSet(Lab.WEB, set, force));
+        return fixture.apply(new ServiceCommand.DeleteTaskSet(CoreFixture.WEB, set, force));
     }
 
     TaskSet of(long set) {
-        Deployment deployment = Check.present(lab.service().deployment(set), set);
+        Deployment deployment = Check.present(fixture.service().deployment(set), set);
         return Check.present(deployment.set(), set);
     }
 }

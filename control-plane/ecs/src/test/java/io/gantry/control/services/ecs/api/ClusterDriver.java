@@ -13,36 +13,36 @@ import java.time.Duration;
 import java.util.List;
 
 /** Simulates the leader's loops and the agents between requests. */
-public final class Life {
+public final class ClusterDriver {
     private static final Duration ROUND = Duration.ofSeconds(20);
 
-    private Life() {}
+    private ClusterDriver() {}
 
     /** Reconciles and reports task statuses, in rounds of 20 seconds. */
-    public static void of(Office office, int rounds) {
+    public static void runRounds(ApiFixture fixture, int rounds) {
         for (int round = 0; round < rounds; round++) {
-            ClusterState state = office.log.ecs();
+            ClusterState state = fixture.log.ecs();
             state.workers()
                     .values()
                     .filter(worker -> !worker.connected() && worker.status() != Worker.Status.INACTIVE)
                     .toList()
-                    .forEach(worker -> office.connect("/" + worker.id()));
-            state.services().values().toList().forEach(each -> office.reconcile(each.key()));
-            state.managed().daemons().values().toList().forEach(each -> advance(office, each.key()));
-            office.submit(new TaskCommand.ObserveTasks(reports(office.log.ecs())));
-            office.time.advance(ROUND);
-            office.submit(new Command.Tick());
+                    .forEach(worker -> fixture.connect("/" + worker.id()));
+            state.services().values().toList().forEach(each -> fixture.reconcile(each.key()));
+            state.managed().daemons().values().toList().forEach(each -> advance(fixture, each.key()));
+            fixture.submit(new TaskCommand.ObserveTasks(reports(fixture.log.ecs())));
+            fixture.time.advance(ROUND);
+            fixture.submit(new Command.Tick());
         }
     }
 
-    private static void advance(Office office, ServiceKey key) {
+    private static void advance(ApiFixture fixture, ServiceKey key) {
         for (int step = 0; step < 20; step++) {
-            ManagedDaemon daemon = office.log.ecs().managed().daemons().get(key);
-            Command next = daemon == null ? null : ManagedPlan.next(office.log.ecs(), daemon, office.ids);
+            ManagedDaemon daemon = fixture.log.ecs().managed().daemons().get(key);
+            Command next = daemon == null ? null : ManagedPlan.next(fixture.log.ecs(), daemon, fixture.ids);
             if (next == null) {
                 return;
             }
-            office.submit(next);
+            fixture.submit(next);
         }
     }
 

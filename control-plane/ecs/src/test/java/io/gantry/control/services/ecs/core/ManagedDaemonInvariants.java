@@ -10,8 +10,8 @@ import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 
 /** Checks the invariants of managed daemons. */
-final class ManagedAudit {
-    private ManagedAudit() {}
+final class ManagedDaemonInvariants {
+    private ManagedDaemonInvariants() {}
 
     static void check(ClusterState state) {
         List<Task> tasks = state.tasks()

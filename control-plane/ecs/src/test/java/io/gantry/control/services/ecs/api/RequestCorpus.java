@@ -35,27 +35,27 @@ import tools.jackson.databind.node.ObjectNode;
  * refer to as {@code $name.member.0}; {@code then} lists the calls that reveal its effect; {@code error} is the
  * expected error.
  */
-final class Story {
+final class RequestCorpus {
     static final JsonMapper JSON = JsonMapper.shared();
-    private static final Story STORY = new Story();
-    private static final List<Chapter> CHAPTERS = STORY.tell("requests.json");
-    private static final List<Chapter> MISTAKES = STORY.tell("mistakes.json");
+    private static final RequestCorpus INSTANCE = new RequestCorpus();
+    private static final List<RecordedCall> VALID_REQUESTS = INSTANCE.sendAll("requests.json");
+    private static final List<RecordedCall> INVALID_REQUESTS = INSTANCE.sendAll("mistakes.json");
 
-    private final Office office = new Office();
+    private final ApiFixture fixture = new ApiFixture();
     private final Map<String, JsonNode> answers = new HashMap<>();
 
     /** An operation with its parameters. */
     record Call(String operation, ObjectNode request) {}
 
     /** A request, with the state before it and its response. */
-    record Chapter(Call call, List<Call> then, ClusterState before, long millis, String answer, String error) {
+    record RecordedCall(Call call, List<Call> then, ClusterState before, long millis, String answer, String error) {
         String operation() {
             return call.operation();
         }
 
         /** A new installation in the state just before the request. */
-        Office office() {
-            return new Office(new VirtualTime(millis), before);
+        ApiFixture fixture() {
+            return new ApiFixture(new VirtualTime(millis), before);
         }
 
         @Override
@@ -64,39 +64,39 @@ final class Story {
         }
     }
 
-    private Story() {
-        BalancerRows.create(office::submit, DefaultVpc.id(office.log.state()));
+    private RequestCorpus() {
+        BalancerRows.create(fixture::submit, DefaultVpc.id(fixture.log.state()));
         var disk = software.amazon.awssdk.services.ec2.model.Volume.builder()
                 .size(1)
                 .encrypted(false)
                 .build();
-        office.submit(new ResourceCommands.PutResource(Resource.of("vol-12345678", EbsVolume.of(disk, null))));
-        office.submit(new Snapshots.Start("snap-12345678", "vol-12345678", "", Map.of()));
+        fixture.submit(new ResourceCommands.PutResource(Resource.of("vol-12345678", EbsVolume.of(disk, null))));
+        fixture.submit(new Snapshots.Start("snap-12345678", "vol-12345678", "", Map.of()));
         var registry = software.amazon.awssdk.services.servicediscovery.model.Service.builder()
                 .id("srv-web")
                 .namespaceId("ns-web")
                 .name("web")
                 .build();
-        office.submit(new ResourceCommands.PutResource(
+        fixture.submit(new ResourceCommands.PutResource(
                 Resource.of(registry.id(), new CloudMapState.ServiceRow(registry, Map.of()))));
     }
 
-    static List<Chapter> chapters() {
-        return CHAPTERS;
+    static List<RecordedCall> recordings() {
+        return VALID_REQUESTS;
     }
 
     /** Requests, sent after the valid ones, that ECS rejects with a specific error. */
-    static List<Chapter> mistakes() {
-        return MISTAKES;
+    static List<RecordedCall> invalidRequests() {
+        return INVALID_REQUESTS;
     }
 
-    private List<Chapter> tell(String resource) {
-        var chapters = new ArrayList<Chapter>();
+    private List<RecordedCall> sendAll(String resource) {
+        var recordings = new ArrayList<RecordedCall>();
         for (JsonNode each : resource(resource)) {
             Call call = call((ObjectNode) each);
-            ClusterState before = office.log.ecs();
-            long millis = office.time.nowMillis();
-            HttpReply reply = send(office, call);
+            ClusterState before = fixture.log.ecs();
+            long millis = fixture.time.nowMillis();
+            HttpReply reply = send(fixture, call);
             String answer = text(reply);
             String error = each.path("error").asString("");
             assertThat(reply.status()).as("%s: %s", call, answer).isEqualTo(error.isEmpty() ? 200 : 400);
@@ -104,22 +104,22 @@ final class Story {
             JsonNode read = JSON.readTree(answer);
             answers.put(call.operation(), read);
             answers.put(each.path("as").asString(""), read);
-            chapters.add(new Chapter(call, then(each), before, millis, answer, error));
-            Life.of(office, 3);
+            recordings.add(new RecordedCall(call, then(each), before, millis, answer, error));
+            ClusterDriver.runRounds(fixture, 3);
         }
-        return List.copyOf(chapters);
+        return List.copyOf(recordings);
     }
 
     static JsonNode resource(String name) {
-        try (InputStream in = Check.present(Story.class.getResourceAsStream(name), name)) {
+        try (InputStream in = Check.present(RequestCorpus.class.getResourceAsStream(name), name)) {
             return JSON.readTree(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
-    static HttpReply send(Office office, Call call) {
-        return office.send(call.operation(), call.request().toString().getBytes(StandardCharsets.UTF_8));
+    static HttpReply send(ApiFixture fixture, Call call) {
+        return fixture.send(call.operation(), call.request().toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** A request as the SDK's class for it. */
@@ -136,14 +136,14 @@ final class Story {
         return new String(reply.body(), StandardCharsets.UTF_8);
     }
 
-    private List<Call> then(JsonNode chapter) {
+    private List<Call> then(JsonNode recording) {
         var calls = new ArrayList<Call>();
-        chapter.path("then").forEach(each -> calls.add(call((ObjectNode) each)));
+        recording.path("then").forEach(each -> calls.add(call((ObjectNode) each)));
         return calls;
     }
 
-    private Call call(ObjectNode chapter) {
-        var first = chapter.properties().iterator().next();
+    private Call call(ObjectNode recording) {
+        var first = recording.properties().iterator().next();
         return new Call(first.getKey(), (ObjectNode) resolved(first.getValue()));
     }
 

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
-import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.RequestCorpus.RecordedCall;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,47 +25,47 @@ final class MemberTable {
             like its parent. `MembersTest` generates the page by sending each operation with and without each member.
             """;
 
-    private static final Trial.Outcome REFUSED = new Trial.Outcome(Trial.Kind.REFUSED, "");
+    private static final MemberProbe.Outcome REFUSED = new MemberProbe.Outcome(MemberProbe.Kind.REFUSED, "");
 
-    private final Map<String, Map<MemberPath, Trial.Outcome>> found = new TreeMap<>();
-    private final List<String> complaints = new ArrayList<>();
-    private final Notes notes = new Notes("members.txt");
+    private final Map<String, Map<MemberPath, MemberProbe.Outcome>> found = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private final CoverageNotes notes = new CoverageNotes("members.txt");
 
     void fill() {
-        for (String operation : new TreeSet<>(new Office().api.api().operations())) {
-            List<Chapter> chapters = Story.chapters().stream()
+        for (String operation : new TreeSet<>(new ApiFixture().api.api().operations())) {
+            List<RecordedCall> recordings = RequestCorpus.recordings().stream()
                     .filter(each -> each.operation().equals(operation))
                     .toList();
-            if (chapters.isEmpty()) {
-                complaints.add(operation + " has no request in requests.json");
+            if (recordings.isEmpty()) {
+                problems.add(operation + " has no request in requests.json");
             } else {
-                found.put(operation, outcomes(operation, new Trial(chapters)));
+                found.put(operation, outcomes(operation, new MemberProbe(recordings)));
             }
         }
         notServed().stream()
                 .filter(operation -> !operation.contains("Gateway"))
-                .forEach(operation -> complaints.add(operation + " is not served, but no gateway"));
-        notes.unused().forEach(key -> complaints.add(key + " needs no line in members.txt"));
+                .forEach(operation -> problems.add(operation + " is not served, but no gateway"));
+        notes.unused().forEach(key -> problems.add(key + " needs no line in members.txt"));
     }
 
-    private Map<MemberPath, Trial.Outcome> outcomes(String operation, Trial probe) {
-        var outcomes = new LinkedHashMap<MemberPath, Trial.Outcome>();
+    private Map<MemberPath, MemberProbe.Outcome> outcomes(String operation, MemberProbe probe) {
+        var outcomes = new LinkedHashMap<MemberPath, MemberProbe.Outcome>();
         for (MemberPath path : MemberPath.of(operation)) {
             MemberPath parent = path.parent();
-            Trial.Outcome above = parent == null ? null : outcomes.get(parent);
+            MemberProbe.Outcome above = parent == null ? null : outcomes.get(parent);
             boolean refused =
-                    parent != null && above != null && above.kind() == Trial.Kind.REFUSED && probe.lacks(parent);
-            Trial.Outcome outcome = refused ? REFUSED : probe.of(path);
+                    parent != null && above != null && above.kind() == MemberProbe.Kind.REFUSED && probe.lacks(parent);
+            MemberProbe.Outcome outcome = refused ? REFUSED : probe.of(path);
             outcomes.put(path, outcome);
-            String problem = complaint(path, outcome);
+            String problem = problem(path, outcome);
             if (problem != null) {
-                complaints.add(operation + ": " + path + " [" + path.key() + "] " + problem);
+                problems.add(operation + ": " + path + " [" + path.key() + "] " + problem);
             }
         }
         return outcomes;
     }
 
-    private @Nullable String complaint(MemberPath path, Trial.Outcome outcome) {
+    private @Nullable String problem(MemberPath path, MemberProbe.Outcome outcome) {
         return switch (outcome.kind()) {
             case ACTS -> null;
             case REFUSED -> {
@@ -74,14 +74,14 @@ final class MemberTable {
             }
             case KEPT, IGNORED ->
                 notes.of(path.key()) == null
-                        ? "is " + (outcome.kind() == Trial.Kind.KEPT ? "only shown" : "ignored")
+                        ? "is " + (outcome.kind() == MemberProbe.Kind.KEPT ? "only shown" : "ignored")
                         : null;
             case UNKNOWN -> "is in no request of requests.json, and not refused by name: " + outcome.detail();
         };
     }
 
-    List<String> complaints() {
-        return complaints;
+    List<String> problems() {
+        return problems;
     }
 
     /** The table as it is in the documentation. */
@@ -113,16 +113,16 @@ final class MemberTable {
                 others.add(parameters[0].getSimpleName().replaceAll("Request$", ""));
             }
         }
-        others.removeAll(new Office().api.api().operations());
+        others.removeAll(new ApiFixture().api.api().operations());
         return others;
     }
 
     /** Groups members by their description, omitting those that are handled like their parent. */
-    private Map<String, List<String>> rows(Map<MemberPath, Trial.Outcome> outcomes) {
+    private Map<String, List<String>> rows(Map<MemberPath, MemberProbe.Outcome> outcomes) {
         var rows = new LinkedHashMap<String, List<String>>();
         outcomes.forEach((path, outcome) -> {
             MemberPath parent = path.parent();
-            Trial.Outcome above = parent == null ? null : outcomes.get(parent);
+            MemberProbe.Outcome above = parent == null ? null : outcomes.get(parent);
             String words = words(path, outcome);
             if (parent == null || above == null || !words(parent, above).equals(words)) {
                 rows.computeIfAbsent(words, _ -> new ArrayList<>()).add("`" + path + "`");
@@ -131,9 +131,11 @@ final class MemberTable {
         return rows;
     }
 
-    private String words(MemberPath path, Trial.Outcome outcome) {
-        Notes.Note note = outcome.kind() == Trial.Kind.ACTS ? null : notes.of(path.key());
-        if (outcome.kind() == Trial.Kind.REFUSED && note != null && note.words().contains("refused")) {
+    private String words(MemberPath path, MemberProbe.Outcome outcome) {
+        CoverageNotes.Note note = outcome.kind() == MemberProbe.Kind.ACTS ? null : notes.of(path.key());
+        if (outcome.kind() == MemberProbe.Kind.REFUSED
+                && note != null
+                && note.words().contains("refused")) {
             return note.words();
         }
         String words = switch (outcome.kind()) {
@@ -141,14 +143,14 @@ final class MemberTable {
             case REFUSED -> "refused";
             case KEPT, IGNORED, UNKNOWN -> note == null ? "?" : note.words();
         };
-        String separator = outcome.kind() == Trial.Kind.REFUSED ? " " : "; ";
+        String separator = outcome.kind() == MemberProbe.Kind.REFUSED ? " " : "; ";
         return outcome.detail().isEmpty() ? words : words + separator + outcome.detail();
     }
 
     /** The members whose declared rule contradicts what the requests and the notes show. */
     List<String> wrongDeclarations() {
         var wrong = new ArrayList<String>();
-        for (var operation : new Office().api.service().operations()) {
+        for (var operation : new ApiFixture().api.service().operations()) {
             var unseen = new TreeMap<>(
                     operation.members().of(MemberPath.request(operation.name()).newBuilder()));
             var rules = new HashMap<MemberPath, String>();

@@ -51,7 +51,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /** Applies commands to an ECS state, with a clock that only the test advances. */
-public final class Lab {
+public final class CoreFixture {
     public static final String CLUSTER = "demo";
     public static final ServiceKey WEB = new ServiceKey(CLUSTER, "web");
     public static final Footprint SMALL = new Footprint(new Resources(256, 128), List.of(), List.of());
@@ -62,7 +62,7 @@ public final class Lab {
     private final @Nullable AccountRegion namespace;
     private ClusterState state = ClusterState.EMPTY;
 
-    public Lab(long seed) {
+    public CoreFixture(long seed) {
         this(seed, null);
     }
 
@@ -71,7 +71,7 @@ public final class Lab {
      *
      * @param namespace null for the home account and region
      */
-    public Lab(long seed, @Nullable AccountRegion namespace) {
+    public CoreFixture(long seed, @Nullable AccountRegion namespace) {
         this.namespace = namespace;
         random = new Random(seed);
         ids = new IdSource(time, random);
@@ -86,12 +86,12 @@ public final class Lab {
     }
 
     /** The whole state, including other accounts and regions. */
-    public ClusterState whole() {
+    public ClusterState globalState() {
         return state;
     }
 
     /** Replaces the state. */
-    public void become(ClusterState other) {
+    public void setState(ClusterState other) {
         state = other;
         time.advance(Duration.ofMillis(Math.max(0, other.nowMillis() - time.nowMillis())));
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class TallyTest {
+class NameCountsTest {
     /** Two texts with the same hash. */
     private static final String[] NAMES = {"Aa", "BB", "service:web", "family:job", "", "x"};
 

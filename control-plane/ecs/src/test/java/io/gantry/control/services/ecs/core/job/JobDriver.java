@@ -7,8 +7,8 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.reconcile.Launches;
@@ -26,25 +26,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
-/** Submits jobs to a {@link Lab}, and places them as the leader would. */
-final class Shift {
-    static final String CLUSTER = Lab.CLUSTER;
+/** Submits jobs to a {@link CoreFixture}, and places them as the leader would. */
+final class JobDriver {
+    static final String CLUSTER = CoreFixture.CLUSTER;
 
-    final Lab lab;
+    final CoreFixture fixture;
     final TaskDefinitionKey definition;
 
-    Shift(long seed) {
-        lab = new Lab(seed);
-        definition = lab.definition("etl", Lab.SMALL);
+    JobDriver(long seed) {
+        fixture = new CoreFixture(seed);
+        definition = fixture.definition("etl", CoreFixture.SMALL);
     }
 
     /** Adds a worker with capacity for this number of tasks. */
     WorkerId worker(int tasks) {
-        return lab.worker(256 * tasks, 128 * tasks, Map.of());
+        return fixture.worker(256 * tasks, 128 * tasks, Map.of());
     }
 
     Job.Ask ask(String... tags) {
-        return ask(Lab.SMALL, tags);
+        return ask(CoreFixture.SMALL, tags);
     }
 
     Job.Ask ask(Footprint footprint, String... tags) {
@@ -65,19 +65,19 @@ final class Shift {
     }
 
     private Reply run(Job.Ask ask, int count, @Nullable String token, @Nullable WorkerId worker) {
-        var row = Check.present(lab.state().taskDefinitions().get(definition), definition);
-        List<TaskCommand.Newcomer> newcomers = Stream.generate(
-                        () -> new TaskCommand.Newcomer(lab.ids.task(), Launches.containers(row, lab.ids), worker, null))
+        var row = Check.present(fixture.state().taskDefinitions().get(definition), definition);
+        List<TaskCommand.Newcomer> newcomers = Stream.generate(() -> new TaskCommand.Newcomer(
+                        fixture.ids.task(), Launches.containers(row, fixture.ids), worker, null))
                 .limit(count)
                 .toList();
-        Reply reply = lab.apply(new TaskCommand.RunJobs(
+        Reply reply = fixture.apply(new TaskCommand.RunJobs(
                 CLUSTER,
                 ask,
                 token == null ? null : new Token("RunTask/" + CLUSTER, token),
                 "print",
                 false,
                 newcomers));
-        Audit.check(lab.state());
+        StateInvariants.check(fixture.state());
         return reply;
     }
 
@@ -96,11 +96,11 @@ final class Shift {
     List<TaskId> place() {
         var placed = new ArrayList<TaskId>();
         for (TaskCommand.PlaceJobs next = next(); next != null; next = next()) {
-            List<TaskId> now = ((EcsReply.Started) lab.apply(next)).started();
+            List<TaskId> now = ((EcsReply.Started) fixture.apply(next)).started();
             assertThat(now)
                     .as("what is proposed can be done")
                     .hasSize(next.placings().size());
-            Audit.check(lab.state());
+            StateInvariants.check(fixture.state());
             placed.addAll(now);
         }
         return placed;
@@ -108,46 +108,47 @@ final class Shift {
 
     private TaskCommand.@Nullable PlaceJobs next() {
         Set<TaskId> all = new TreeSet<>();
-        lab.state().jobs().waitingIn(CLUSTER).map(Job::id).forEach(all::add);
-        return JobPlanner.next(lab.state(), CLUSTER, all, Set.of(), lab.random).command();
+        fixture.state().jobs().waitingIn(CLUSTER).map(Job::id).forEach(all::add);
+        return JobPlanner.next(fixture.state(), CLUSTER, all, Set.of(), fixture.random)
+                .command();
     }
 
     void pass(Duration duration) {
-        lab.pass(duration);
-        Audit.check(lab.state());
+        fixture.pass(duration);
+        StateInvariants.check(fixture.state());
     }
 
-    void runs(TaskId task) {
-        lab.observe(task, Task.Status.RUNNING, null);
-        Audit.check(lab.state());
+    void reportRunning(TaskId task) {
+        fixture.observe(task, Task.Status.RUNNING, null);
+        StateInvariants.check(fixture.state());
     }
 
-    void ends(TaskId task, int exitCode) {
-        lab.observe(task, Task.Status.STOPPED, exitCode);
-        Audit.check(lab.state());
+    void reportExit(TaskId task, int exitCode) {
+        fixture.observe(task, Task.Status.STOPPED, exitCode);
+        StateInvariants.check(fixture.state());
     }
 
     void stop(TaskId task) {
-        lab.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
-        Audit.check(lab.state());
+        fixture.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        StateInvariants.check(fixture.state());
     }
 
     Task shown(TaskId task) {
-        return Check.present(lab.state().described(task), task);
+        return Check.present(fixture.state().described(task), task);
     }
 
     boolean waits(TaskId task) {
-        Job job = lab.state().jobs().rows().get(task);
+        Job job = fixture.state().jobs().rows().get(task);
         return job != null && job.isWaiting();
     }
 
     boolean isPlaced(TaskId task) {
-        Task placed = lab.state().tasks().get(task);
+        Task placed = fixture.state().tasks().get(task);
         return placed != null && placed.alive();
     }
 
     List<Job> waiting() {
-        return lab.state().jobs().waitingIn(CLUSTER).toList();
+        return fixture.state().jobs().waitingIn(CLUSTER).toList();
     }
 
     static String tag(Task task, String key) {

@@ -6,8 +6,8 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.Audit;
-import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.CoreFixture;
+import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DaemonCommand;
@@ -38,22 +38,22 @@ import software.amazon.awssdk.services.ecs.model.HealthCheck;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
-/** Simulates the leader and the agents for the managed daemons and services of a {@link Lab}. */
-final class DaemonCrew {
+/** Simulates the leader and the agents for the managed daemons and services of a {@link CoreFixture}. */
+final class DaemonDriver {
     static final String POOL = "pool";
-    static final ServiceKey AGENT = ServiceKey.ofDaemon(Lab.CLUSTER, "agent");
+    static final ServiceKey AGENT = ServiceKey.ofDaemon(CoreFixture.CLUSTER, "agent");
 
-    final Lab lab;
+    final CoreFixture fixture;
     private final Set<TaskDefinitionKey> broken = new HashSet<>();
-    private int mostDraining;
+    private int maxDraining;
 
-    DaemonCrew(Lab lab) {
-        this.lab = lab;
-        lab.apply(new ClusterCommand.CreateCapacityProvider(
+    DaemonDriver(CoreFixture fixture) {
+        this.fixture = fixture;
+        fixture.apply(new ClusterCommand.CreateCapacityProvider(
                 CapacityProvider.builder().name(POOL).build()));
-        lab.apply(new ClusterCommand.CreateCapacityProvider(
+        fixture.apply(new ClusterCommand.CreateCapacityProvider(
                 CapacityProvider.builder().name("other").build()));
-        lab.apply(new ClusterCommand.SetClusterCapacity(Lab.CLUSTER, List.of(POOL, "other"), List.of()));
+        fixture.apply(new ClusterCommand.SetClusterCapacity(CoreFixture.CLUSTER, List.of(POOL, "other"), List.of()));
     }
 
     WorkerId worker() {
@@ -61,11 +61,11 @@ final class DaemonCrew {
     }
 
     WorkerId worker(String provider) {
-        return lab.worker(1024, 1024, Map.of(Capacity.PROVIDER_ATTRIBUTE, provider));
+        return fixture.worker(1024, 1024, Map.of(Capacity.PROVIDER_ATTRIBUTE, provider));
     }
 
     TaskDefinitionKey definition() {
-        return definition(Lab.SMALL, null);
+        return definition(CoreFixture.SMALL, null);
     }
 
     TaskDefinitionKey definition(Footprint footprint, @Nullable HealthCheck check) {
@@ -75,7 +75,7 @@ final class DaemonCrew {
                 .essential(true)
                 .healthCheck(check)
                 .build();
-        Reply reply = lab.apply(new DaemonCommand.RegisterDaemonTaskDefinition(
+        Reply reply = fixture.apply(new DaemonCommand.RegisterDaemonTaskDefinition(
                 DaemonTaskDefinition.builder().family("agent").build(),
                 TaskDefinition.builder()
                         .family("agent")
@@ -99,7 +99,8 @@ final class DaemonCrew {
 
     Reply create(DaemonCommand.DaemonSpec spec) {
         Tag tag = Tag.builder().key("team").value("a").build();
-        return lab.apply(new DaemonCommand.CreateDaemon(AGENT, spec, List.of(tag), lab.ids.deployment(), null, ""));
+        return fixture.apply(
+                new DaemonCommand.CreateDaemon(AGENT, spec, List.of(tag), fixture.ids.deployment(), null, ""));
     }
 
     Reply update(TaskDefinitionKey definition) {
@@ -107,23 +108,23 @@ final class DaemonCrew {
     }
 
     Reply update(DaemonCommand.DaemonSpec spec) {
-        return lab.apply(new DaemonCommand.UpdateDaemon(AGENT, spec, lab.ids.deployment()));
+        return fixture.apply(new DaemonCommand.UpdateDaemon(AGENT, spec, fixture.ids.deployment()));
     }
 
     Reply delete() {
-        return lab.apply(new DaemonCommand.DeleteDaemon(AGENT, lab.ids.deployment()));
+        return fixture.apply(new DaemonCommand.DeleteDaemon(AGENT, fixture.ids.deployment()));
     }
 
-    void breaks(TaskDefinitionKey definition) {
+    void breakDefinition(TaskDefinitionKey definition) {
         broken.add(definition);
     }
 
-    void mends(TaskDefinitionKey definition) {
+    void heal(TaskDefinitionKey definition) {
         broken.remove(definition);
     }
 
     void set(WorkerId worker, Worker.Status status) {
-        lab.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), status));
+        fixture.apply(new InstanceCommand.SetWorkerStatus(List.of(worker), status));
     }
 
     /** Reconciles, reports and advances time until nothing changes. */
@@ -138,10 +139,10 @@ final class DaemonCrew {
     /** Whether anything happened. */
     boolean round(Duration pause) {
         boolean planned = plan();
-        boolean observed = obey();
-        lab.pass(pause);
-        Audit.check(lab.state());
-        mostDraining = Math.max(mostDraining, draining().size());
+        boolean observed = runAgents();
+        fixture.pass(pause);
+        StateInvariants.check(fixture.state());
+        maxDraining = Math.max(maxDraining, draining().size());
         return planned || observed;
     }
 
@@ -150,17 +151,18 @@ final class DaemonCrew {
         boolean any = false;
         for (int i = 0; i < 50; i++) {
             boolean now = false;
-            for (ManagedDaemon daemon : lab.state().managed().daemons().values().toList()) {
-                var step = ManagedPlan.next(lab.state(), daemon, lab.ids);
+            for (ManagedDaemon daemon :
+                    fixture.state().managed().daemons().values().toList()) {
+                var step = ManagedPlan.next(fixture.state(), daemon, fixture.ids);
                 if (step != null) {
-                    lab.apply(step);
+                    fixture.apply(step);
                     now = true;
                 }
             }
-            for (Service service : lab.state().services().values().toList()) {
-                var plan = Reconciler.next(lab.state(), service, lab.ids, lab.random);
+            for (Service service : fixture.state().services().values().toList()) {
+                var plan = Reconciler.next(fixture.state(), service, fixture.ids, fixture.random);
                 if (plan != null && i < 3) {
-                    lab.apply(plan);
+                    fixture.apply(plan);
                     now = true;
                 }
             }
@@ -168,32 +170,32 @@ final class DaemonCrew {
                 return any;
             }
             any = true;
-            mostDraining = Math.max(mostDraining, draining().size());
+            maxDraining = Math.max(maxDraining, draining().size());
         }
         throw new AssertionError("there is no end to the plans");
     }
 
-    private boolean obey() {
-        List<Task> unreported = lab.state()
+    private boolean runAgents() {
+        List<Task> unreported = fixture.state()
                 .tasks()
                 .values()
                 .filter(Task::alive)
                 .filter(task -> !task.wanted() || task.last() == Status.PENDING)
-                .filter(task -> lab.machine(task.worker()).connected())
+                .filter(task -> fixture.machine(task.worker()).connected())
                 .toList();
         for (Task task : unreported) {
             boolean runs = task.wanted() && !broken.contains(task.taskDefinition());
-            lab.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : (Integer) 143);
+            fixture.observe(task.id(), runs ? Status.RUNNING : Status.STOPPED, task.wanted() ? null : (Integer) 143);
         }
         return !unreported.isEmpty();
     }
 
     ManagedDaemon daemon() {
-        return Check.present(lab.state().managed().daemons().get(AGENT), AGENT);
+        return Check.present(fixture.state().managed().daemons().get(AGENT), AGENT);
     }
 
     ManagedRevision revision() {
-        return Check.present(lab.state().managed().revision(AGENT, daemon().target()), daemon());
+        return Check.present(fixture.state().managed().revision(AGENT, daemon().target()), daemon());
     }
 
     ManagedDeployment deployment() {
@@ -202,11 +204,11 @@ final class DaemonCrew {
 
     ManagedDeployment deployment(String id) {
         var key = new ManagedDeployment.Key(AGENT, id);
-        return Check.present(lab.state().managed().deployments().get(key), key);
+        return Check.present(fixture.state().managed().deployments().get(key), key);
     }
 
     List<Task> tasks() {
-        return lab.state().aliveOf(AGENT).filter(Task::wanted).toList();
+        return fixture.state().aliveOf(AGENT).filter(Task::wanted).toList();
     }
 
     List<WorkerId> places() {
@@ -221,15 +223,15 @@ final class DaemonCrew {
     }
 
     /** Tries to start a task other than the daemon's on a worker. */
-    @Nullable TaskId other(WorkerId worker) {
-        TaskDefinitionKey job = lab.definition("job", Lab.SMALL);
-        Reply reply = lab.apply(lab.run(job, worker, null));
+    @Nullable TaskId startOtherTask(WorkerId worker) {
+        TaskDefinitionKey job = fixture.definition("job", CoreFixture.SMALL);
+        Reply reply = fixture.apply(fixture.run(job, worker, null));
         List<TaskId> started = ((EcsReply.Started) reply).started();
         return started.isEmpty() ? null : started.getFirst();
     }
 
     List<WorkerId> draining() {
-        return lab.state()
+        return fixture.state()
                 .workers()
                 .values()
                 .filter(worker -> worker.status() == Worker.Status.DRAINING)
@@ -238,7 +240,7 @@ final class DaemonCrew {
     }
 
     /** The maximum number of workers that were draining at the same time. */
-    int mostDraining() {
-        return mostDraining;
+    int maxDraining() {
+        return maxDraining;
     }
 }
