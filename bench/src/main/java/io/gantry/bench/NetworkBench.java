@@ -44,7 +44,7 @@ final class NetworkBench implements Callable<Integer> {
             throw new Unprepared("--tasks, --runs and --seconds must be at least 1.");
         }
         try (Scratch scratch = options.scratch()) {
-            var engine = new Engine(scratch);
+            var engine = new ContainerEngine(scratch);
             Report report = options.report("network", "bridge tasks, a veth pair");
             Api api = LocalInstallation.start(scratch, "quickstart", 1, 2, "docker")
                     .api();
@@ -107,7 +107,7 @@ final class NetworkBench implements Callable<Integer> {
                         "Groups.1.GroupId=" + group);
     }
 
-    private static Namespace namespace(Scratch scratch, Engine engine, JsonObject task) {
+    private static Namespace namespace(Scratch scratch, ContainerEngine engine, JsonObject task) {
         JsonObject container = task.getJsonArray("containers").getJsonObject(0);
         Long pid = engine.client()
                 .inspectContainerCmd(container.getString("runtimeId"))

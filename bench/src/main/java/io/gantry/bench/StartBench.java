@@ -62,7 +62,7 @@ final class StartBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (Scratch scratch = options.scratch()) {
-            var engine = new Engine(scratch);
+            var engine = new ContainerEngine(scratch);
             Report report = options.report("start", "the engine's API, Docker Swarm");
             var installation = LocalInstallation.start(scratch, "quickstart", 1, 1, "docker");
             Api api = installation.api();
@@ -94,7 +94,7 @@ final class StartBench implements Callable<Integer> {
                 .put("command", new JsonArray(COMMAND))
                 .put("cpu", 1)
                 .put("memory", MEMORY_MIB)
-                .put("dockerLabels", JsonObject.mapFrom(Engine.LABEL));
+                .put("dockerLabels", JsonObject.mapFrom(ContainerEngine.LABEL));
         api.ask(new ApiRequest(
                 "RegisterTaskDefinition",
                 new JsonObject().put("family", "start").put("containerDefinitions", new JsonArray().add(container))));
@@ -108,9 +108,9 @@ final class StartBench implements Callable<Integer> {
                         .put("deploymentConfiguration", atOnce)));
     }
 
-    private static ContainerSpec container(Engine engine) {
+    private static ContainerSpec container(ContainerEngine engine) {
         String image = engine.client().inspectImageCmd(IMAGE).exec().getId();
-        return new ContainerSpec().withImage(image).withCommand(COMMAND).withLabels(Engine.LABEL);
+        return new ContainerSpec().withImage(image).withCommand(COMMAND).withLabels(ContainerEngine.LABEL);
     }
 
     private static void scale(Api api, int count) throws IOException {
@@ -122,7 +122,7 @@ final class StartBench implements Callable<Integer> {
      *
      * @return one of Gantry's containers
      */
-    private static InspectContainerResponse warmUp(Engine engine, Api api) throws Exception {
+    private static InspectContainerResponse warmUp(ContainerEngine engine, Api api) throws Exception {
         InspectContainerResponse one = null;
         for (int round = 0; round < WARM_UPS; round++) {
             engine.seconds(WARM_UP_TASKS, () -> scale(api, WARM_UP_TASKS));
@@ -149,7 +149,7 @@ final class StartBench implements Callable<Integer> {
         }
     }
 
-    private Times start(int count, InspectContainerResponse like, Engine engine, Api api, Swarm swarm)
+    private Times start(int count, InspectContainerResponse like, ContainerEngine engine, Api api, Swarm swarm)
             throws Exception {
         var times = new Times();
         inTurns(
@@ -172,7 +172,7 @@ final class StartBench implements Callable<Integer> {
     }
 
     /** Starts containers with the very settings of one of Gantry's. */
-    private static void startAll(Engine engine, int count, InspectContainerResponse like)
+    private static void startAll(ContainerEngine engine, int count, InspectContainerResponse like)
             throws ExecutionException, InterruptedException {
         var starts = new ArrayList<Future<?>>();
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
@@ -186,7 +186,7 @@ final class StartBench implements Callable<Integer> {
     }
 
     /** How soon a task runs for whoever waits for it, beside a container of the engine's API. */
-    private void startOne(Report report, Engine engine, Api api) throws Exception {
+    private void startOne(Report report, ContainerEngine engine, Api api) throws Exception {
         var times = new Times();
         for (int i = 0; i < options.runs() * STARTS_OF_ONE; i++) {
             engine.settle();
@@ -232,7 +232,7 @@ final class StartBench implements Callable<Integer> {
         }
     }
 
-    private void replace(Report report, Engine engine, Api api, Swarm swarm) throws Exception {
+    private void replace(Report report, ContainerEngine engine, Api api, Swarm swarm) throws Exception {
         int killed = updated / 2;
         var deployed = new Times();
         var healed = new Times();

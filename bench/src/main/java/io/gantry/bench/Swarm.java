@@ -36,7 +36,7 @@ final class Swarm {
      *
      * @param container whose image is named by its id, as Swarm would ask a registry for others
      */
-    Swarm(Scratch scratch, Engine engine, ContainerSpec container, long memoryBytes) {
+    Swarm(Scratch scratch, ContainerEngine engine, ContainerSpec container, long memoryBytes) {
         client = engine.client();
         this.container = container;
         this.memoryBytes = memoryBytes;

@@ -8,10 +8,10 @@ import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Installation.EngineKind;
+import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.Leftovers;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeStatus;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.StatusPages;
@@ -89,7 +89,7 @@ final class LauncherIT {
 
         Installation installation = Installation.open(new Layout(home));
         theOperatorSeesIntoTasks(installation);
-        Member leader = leader(installation);
+        LocalProcess leader = leader(installation);
         assertThat(gantry("kill", leader.name()).code()).isZero();
         assertThat(tasks(installation, leader)).hasSize(2);
 
@@ -124,7 +124,7 @@ final class LauncherIT {
         assertThat(logs.code()).as(logs.output()).isZero();
 
         // Each node can carry a stream, whichever of them the worker is connected to.
-        for (Member node : installation.controlPlane()) {
+        for (LocalProcess node : installation.controlPlane()) {
             List<String> command = new ArrayList<>(List.of(
                     "exec",
                     "--endpoint",
@@ -134,7 +134,7 @@ final class LauncherIT {
                     "-n",
                     id,
                     "--"));
-            if (installation.engine() == EngineKind.DOCKER) {
+            if (installation.engine() == ContainerEngineKind.DOCKER) {
                 command.add("/bin/busybox");
             }
             command.addAll(List.of("sh", "-c", "echo \"seen by $0\"; exit 7", node.name()));
@@ -232,7 +232,7 @@ final class LauncherIT {
         return answers;
     }
 
-    private static Member leader(Installation installation) {
+    private static LocalProcess leader(Installation installation) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             var pages = new StatusPages(http);
             return Await.atMost(LIMIT).value("a leader", () -> {
@@ -243,8 +243,8 @@ final class LauncherIT {
     }
 
     /** Asks a node that lives, as soon as it can answer, with the SDK's own client. */
-    private static List<String> tasks(Installation installation, @Nullable Member dead) {
-        Member node = installation.controlPlane().stream()
+    private static List<String> tasks(Installation installation, @Nullable LocalProcess dead) {
+        LocalProcess node = installation.controlPlane().stream()
                 .filter(member -> !member.equals(dead))
                 .findFirst()
                 .orElseThrow();
@@ -267,7 +267,7 @@ final class LauncherIT {
         }
     }
 
-    private static EcsClient ecs(Installation installation, Member node) {
+    private static EcsClient ecs(Installation installation, LocalProcess node) {
         Credentials key =
                 Objects.requireNonNull(Credentials.read(installation.layout().credentials(node)));
         return EcsClient.builder()
@@ -282,7 +282,7 @@ final class LauncherIT {
     /** By the pid files of this installation, and nothing else. */
     private static void killAll(Installation installation) {
         var supervisor = new Supervisor(installation.layout(), new Distribution(Path.of("")));
-        for (Member member : supervisor.running(installation.members())) {
+        for (LocalProcess member : supervisor.running(installation.members())) {
             ProcessId process = supervisor.find(member);
             if (process != null) {
                 process.kill();
@@ -296,7 +296,7 @@ final class LauncherIT {
 
     private static List<String> agents(Installation installation) {
         var leftovers = new Leftovers(installation);
-        return installation.engine() == EngineKind.DOCKER ? leftovers.agents() : List.of();
+        return installation.engine() == ContainerEngineKind.DOCKER ? leftovers.agents() : List.of();
     }
 
     private static void assertNothingIsLeft(
@@ -306,7 +306,7 @@ final class LauncherIT {
         Supervisor.checkPorts(installation.members());
         assertThat(answers(replies).values()).containsOnly("nothing");
         assertThat(new Leftovers(installation).stop()).isZero();
-        if (installation.engine() == EngineKind.DOCKER) {
+        if (installation.engine() == ContainerEngineKind.DOCKER) {
             assertThat(agents).isNotEmpty();
             try (ContainerEngine engine = ContainerEngine.open()) {
                 assertThat(engine).isNotNull();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
 import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.LogFile;
-import io.gantry.launcher.local.Member;
 import io.gantry.system.PackedProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -59,7 +59,7 @@ final class PackageIT {
     @Test
     void runsATaskWithoutAnyJavaOnTheMachine() throws Exception {
         Path program = PackedProgram.packAndUnpack(directory);
-        for (Member.Kind kind : Member.Kind.values()) {
+        for (LocalProcess.Kind kind : LocalProcess.Kind.values()) {
             assertThatItsCacheFits(program, kind.command());
         }
         assertThatItsCacheFits(program, "launcher");
@@ -231,7 +231,7 @@ final class PackageIT {
 
     private String logs() {
         var all = new StringBuilder();
-        for (Member.Kind kind : Member.Kind.values()) {
+        for (LocalProcess.Kind kind : LocalProcess.Kind.values()) {
             LogFile.lastLines(directory.resolve(kind.command() + ".log"), 20)
                     .forEach(line -> all.append(line).append('\n'));
         }

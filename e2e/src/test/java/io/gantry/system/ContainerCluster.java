@@ -35,7 +35,7 @@ final class ContainerCluster implements AutoCloseable {
     final DockerClient engine = DockerClientFactory.lazyClient();
     final String name;
     final List<Node> nodes;
-    final List<Member> workers;
+    final List<ClusterContainer> workers;
     final Api api;
     final SmallDisk smallDisk;
     private final List<Network> networks = new ArrayList<>();
@@ -46,7 +46,7 @@ final class ContainerCluster implements AutoCloseable {
      *
      * @param url of its API, on the loopback
      */
-    record Node(Member member, URI url) {}
+    record Node(ClusterContainer member, URI url) {}
 
     private ContainerCluster(Path directory) throws IOException {
         name = "system-" + Long.toHexString(new SecureRandom().nextLong());
@@ -103,7 +103,7 @@ final class ContainerCluster implements AutoCloseable {
 
     private Node node(String id, int port, Network inner, Path credentials) {
         String data = id.equals(SmallDisk.NODE) ? smallDisk.volume() : volume(id);
-        Member member = new Member(
+        ClusterContainer member = new ClusterContainer(
                 Images.CONTROL_PLANE,
                 id,
                 network(Network.newNetwork()),
@@ -124,8 +124,8 @@ final class ContainerCluster implements AutoCloseable {
         return new Node(member, URI.create("http://127.0.0.1:" + port));
     }
 
-    private Member worker(String id, Network inner, Path credentials) {
-        Member member = new Member(
+    private ClusterContainer worker(String id, Network inner, Path credentials) {
+        ClusterContainer member = new ClusterContainer(
                 Images.WORKER,
                 id,
                 network(Network.newNetwork()),
@@ -155,7 +155,7 @@ final class ContainerCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    Member worker(String id) {
+    ClusterContainer worker(String id) {
         return workers.stream()
                 .filter(worker -> worker.name().equals(id))
                 .findFirst()
@@ -195,7 +195,7 @@ final class ContainerCluster implements AutoCloseable {
     @Override
     public void close() {
         api.close();
-        Stream.concat(workers.stream(), nodes.stream().map(Node::member)).forEach(Member::stop);
+        Stream.concat(workers.stream(), nodes.stream().map(Node::member)).forEach(ClusterContainer::stop);
         removeTasks();
         smallDisk.close();
         volumes.forEach(volume -> engine.removeVolumeCmd(volume).exec());

@@ -9,7 +9,7 @@ enum Fault {
     /** Its container leaves the network of the members, and joins it again. */
     CUT_OFF;
 
-    Remedy inflict(Member member) {
+    Remedy inflict(ClusterContainer member) {
         return switch (this) {
             case KILL -> {
                 member.kill();

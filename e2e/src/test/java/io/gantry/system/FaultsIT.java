@@ -146,7 +146,7 @@ final class FaultsIT {
         Task before = singleton().awaitRunning();
         singleton().awaitMoreCopiesThan(0);
         int known = singleton().lives().lives().size();
-        Member worker = singleton().workerOf(before);
+        ClusterContainer worker = singleton().workerOf(before);
 
         try (var _ = fault.inflict(worker)) {
             Task after = singleton().awaitReplacementOf(before);
@@ -178,10 +178,10 @@ final class FaultsIT {
     @Test
     void everythingIsThereAfterThePowerFailed() {
         ContainerCluster all = cluster();
-        List<Member> members = Stream.concat(all.nodes.stream().map(Node::member), all.workers.stream())
+        List<ClusterContainer> members = Stream.concat(all.nodes.stream().map(Node::member), all.workers.stream())
                 .toList();
-        members.forEach(Member::kill);
-        members.forEach(Member::startAgain);
+        members.forEach(ClusterContainer::kill);
+        members.forEach(ClusterContainer::startAgain);
         all.awaitWhole();
         all.api.write();
         singleton().awaitRunning();

@@ -120,7 +120,7 @@ final class Singleton {
     }
 
     /** The worker that a task was placed on. */
-    Member workerOf(Task task) {
+    ClusterContainer workerOf(Task task) {
         return cluster.worker(cluster.api.workerName(task.containerInstanceArn()));
     }
 

@@ -6,7 +6,7 @@ import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
@@ -398,7 +398,7 @@ public sealed interface AcsMessage {
      * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after each change and each
      * {@link GantryNetworkMessage} with nodes; it is not acknowledged.
      */
-    record GantryBalancerMessage(List<NodeReport> nodes) implements AcsMessage {
+    record GantryBalancerMessage(List<BalancerNodeReport> nodes) implements AcsMessage {
         public GantryBalancerMessage {
             nodes = List.copyOf(nodes);
         }

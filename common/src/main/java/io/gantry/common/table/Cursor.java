@@ -1,7 +1,7 @@
 package io.gantry.common.table;
 
-import io.gantry.common.table.Node.Branch;
-import io.gantry.common.table.Node.Leaf;
+import io.gantry.common.table.TreeNode.Branch;
+import io.gantry.common.table.TreeNode.Leaf;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -15,16 +15,16 @@ final class Cursor<K extends Comparable<? super K>, V> implements Iterator<Map.E
     private Leaf leaf;
     private int at;
 
-    Cursor(Node root, @Nullable K from) {
-        Node node = root;
+    Cursor(TreeNode root, @Nullable K from) {
+        TreeNode node = root;
         while (node instanceof Branch branch) {
-            int child = from == null ? 0 : Node.childIndex(branch.keys, from);
+            int child = from == null ? 0 : TreeNode.childIndex(branch.keys, from);
             path.push(branch);
             next.push(child + 1);
             node = branch.children[child];
         }
         leaf = (Leaf) node;
-        int found = from == null ? 0 : Node.search(leaf.keys, from);
+        int found = from == null ? 0 : TreeNode.search(leaf.keys, from);
         at = found < 0 ? -found - 1 : found;
         advance();
     }
@@ -38,7 +38,7 @@ final class Cursor<K extends Comparable<? super K>, V> implements Iterator<Map.E
                 continue;
             }
             next.push(child + 1);
-            Node node = branch.children[child];
+            TreeNode node = branch.children[child];
             while (node instanceof Branch inner) {
                 path.push(inner);
                 next.push(1);

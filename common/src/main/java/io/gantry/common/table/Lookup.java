@@ -1,15 +1,15 @@
 package io.gantry.common.table;
 
-import io.gantry.common.table.Node.Leaf;
+import io.gantry.common.table.TreeNode.Leaf;
 import org.jspecify.annotations.Nullable;
 
 /** Finds values like {@link SortedTable#get}, for a single thread. */
 public final class Lookup<K extends Comparable<? super K>, V> {
-    private final Node root;
-    private Leaf leaf = Node.NO_LEAF;
+    private final TreeNode root;
+    private Leaf leaf = TreeNode.NO_LEAF;
     private int at;
 
-    Lookup(Node root) {
+    Lookup(TreeNode root) {
         this.root = root;
     }
 
@@ -22,9 +22,9 @@ public final class Lookup<K extends Comparable<? super K>, V> {
             return (V) leaf.values[next];
         }
         if (keys.length == 0 || key.compareTo((K) keys[0]) < 0 || key.compareTo((K) keys[keys.length - 1]) > 0) {
-            leaf = Node.leafOf(root, key);
+            leaf = TreeNode.leafOf(root, key);
         }
-        int found = Node.search(leaf.keys, key);
+        int found = TreeNode.search(leaf.keys, key);
         if (found < 0) {
             return null;
         }

@@ -1,8 +1,8 @@
 package io.gantry.common.table;
 
-import io.gantry.common.table.Node.Branch;
-import io.gantry.common.table.Node.Leaf;
-import io.gantry.common.table.Node.Owner;
+import io.gantry.common.table.TreeNode.Branch;
+import io.gantry.common.table.TreeNode.Leaf;
+import io.gantry.common.table.TreeNode.Owner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,7 @@ final class Run<K extends Comparable<? super K>, V> {
     private int length = 1;
 
     /** What did not fit in the node that was made last, and follows it. */
-    private List<Node> more = List.of();
+    private List<TreeNode> more = List.of();
 
     private int added;
 
@@ -32,7 +32,7 @@ final class Run<K extends Comparable<? super K>, V> {
 
     /** More than zero if the key comes after all that are here, zero if it is the last. */
     int compare(K key) {
-        return Node.compare(key, keys[length - 1]);
+        return TreeNode.compare(key, keys[length - 1]);
     }
 
     /**
@@ -73,18 +73,18 @@ final class Run<K extends Comparable<? super K>, V> {
      *
      * @return its root from now on
      */
-    Node insertInto(Node root) {
-        Node top = insert(root, 0, length);
+    TreeNode insertInto(TreeNode root) {
+        TreeNode top = insert(root, 0, length);
         while (!more.isEmpty()) {
-            Node[] children = Stream.concat(Stream.of(top), more.stream()).toArray(Node[]::new);
+            TreeNode[] children = Stream.concat(Stream.of(top), more.stream()).toArray(TreeNode[]::new);
             more = List.of();
-            top = cut(Arrays.stream(children).map(Node::firstKey).toArray(), children, true);
+            top = cut(Arrays.stream(children).map(TreeNode::firstKey).toArray(), children, true);
         }
         return top;
     }
 
     /** Inserts the entries in {@code from} up to and without {@code to}. */
-    private Node insert(Node node, int from, int to) {
+    private TreeNode insert(TreeNode node, int from, int to) {
         return switch (node) {
             case Leaf leaf -> insertIntoLeaf(leaf, from, to);
             case Branch branch -> insertIntoBranch(branch, from, to);
@@ -96,8 +96,8 @@ final class Run<K extends Comparable<? super K>, V> {
         return (K) keys[at];
     }
 
-    private Node insertIntoLeaf(Leaf leaf, int from, int to) {
-        int found = Node.search(leaf.keys, key(from));
+    private TreeNode insertIntoLeaf(Leaf leaf, int from, int to) {
+        int found = TreeNode.search(leaf.keys, key(from));
         if (found >= 0 && to - from == 1) {
             return leaf.with(owner, found, values[from]);
         }
@@ -109,7 +109,7 @@ final class Run<K extends Comparable<? super K>, V> {
         int count = at;
         for (int i = from; i < to; i++) {
             int order = -1;
-            while (at < there && (order = Node.compare(key(i), leaf.keys[at])) > 0) {
+            while (at < there && (order = TreeNode.compare(key(i), leaf.keys[at])) > 0) {
                 bothKeys[count] = leaf.keys[at];
                 bothValues[count++] = leaf.values[at++];
             }
@@ -128,13 +128,13 @@ final class Run<K extends Comparable<? super K>, V> {
                 : cut(Arrays.copyOf(bothKeys, count), Arrays.copyOf(bothValues, count), appends);
     }
 
-    private Node insertIntoBranch(Branch branch, int from, int to) {
+    private TreeNode insertIntoBranch(Branch branch, int from, int to) {
         Branch changed = branch;
         boolean appends = false;
         for (int next = from; next < to; ) {
-            int at = Node.childIndex(changed.keys, key(next));
+            int at = TreeNode.childIndex(changed.keys, key(next));
             int end = next + 1 == to ? to : endOfChild(changed, at, next, to);
-            Node child = insert(changed.children[at], next, end);
+            TreeNode child = insert(changed.children[at], next, end);
             appends = at + 1 == changed.children.length;
             changed = withMore(changed.with(owner, at, child), at + 1);
             next = end;
@@ -156,11 +156,11 @@ final class Run<K extends Comparable<? super K>, V> {
             return branch;
         }
         Object[] wider = Arrays.copyOf(branch.keys, branch.keys.length + more.size());
-        Node[] children = Arrays.copyOf(branch.children, wider.length);
+        TreeNode[] children = Arrays.copyOf(branch.children, wider.length);
         System.arraycopy(branch.keys, at, wider, at + more.size(), branch.keys.length - at);
         System.arraycopy(branch.children, at, children, at + more.size(), branch.keys.length - at);
         for (int i = 0; i < more.size(); i++) {
-            wider[at + i] = Node.firstKey(more.get(i));
+            wider[at + i] = TreeNode.firstKey(more.get(i));
             children[at + i] = more.get(i);
         }
         more = List.of();
@@ -174,13 +174,13 @@ final class Run<K extends Comparable<? super K>, V> {
      * @param appends whether it grows at its end: then all but the last are full, so that ascending ids fill nodes
      *     completely
      */
-    private Node cut(Object[] all, Object[] below, boolean appends) {
+    private TreeNode cut(Object[] all, Object[] below, boolean appends) {
         if (all.length <= SortedTable.WIDTH) {
             return node(all, below);
         }
         int pieces = Math.ceilDiv(all.length, SortedTable.WIDTH);
         int width = appends ? SortedTable.WIDTH : Math.ceilDiv(all.length, pieces);
-        var nodes = new ArrayList<Node>(pieces);
+        var nodes = new ArrayList<TreeNode>(pieces);
         for (int from = 0; from < all.length; from += width) {
             int to = Math.min(all.length, from + width);
             nodes.add(node(Arrays.copyOfRange(all, from, to), Arrays.copyOfRange(below, from, to)));
@@ -189,7 +189,7 @@ final class Run<K extends Comparable<? super K>, V> {
         return nodes.getFirst();
     }
 
-    private Node node(Object[] all, Object[] below) {
-        return below instanceof Node[] children ? new Branch(owner, all, children) : new Leaf(owner, all, below);
+    private TreeNode node(Object[] all, Object[] below) {
+        return below instanceof TreeNode[] children ? new Branch(owner, all, children) : new Leaf(owner, all, below);
     }
 }

@@ -1,8 +1,8 @@
 package io.gantry.common.table;
 
-import io.gantry.common.table.Node.Branch;
-import io.gantry.common.table.Node.Leaf;
-import io.gantry.common.table.Node.Owner;
+import io.gantry.common.table.TreeNode.Branch;
+import io.gantry.common.table.TreeNode.Leaf;
+import io.gantry.common.table.TreeNode.Owner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -30,12 +30,12 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
     /** Owns no node. */
     private static final Owner NOBODY = new Owner();
 
-    private static final SortedTable<?, ?> EMPTY = new SortedTable<>(Node.NO_LEAF, 0);
+    private static final SortedTable<?, ?> EMPTY = new SortedTable<>(TreeNode.NO_LEAF, 0);
 
-    private final Node root;
+    private final TreeNode root;
     private final int size;
 
-    private SortedTable(Node root, int size) {
+    private SortedTable(TreeNode root, int size) {
         this.root = root;
         this.size = size;
     }
@@ -75,7 +75,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
         visit(root, (BiConsumer<Object, Object>) (BiConsumer<?, ?>) action);
     }
 
-    private static void visit(Node node, BiConsumer<Object, Object> action) {
+    private static void visit(TreeNode node, BiConsumer<Object, Object> action) {
         switch (node) {
             case Leaf leaf -> {
                 for (int i = 0; i < leaf.keys.length; i++) {
@@ -83,7 +83,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
                 }
             }
             case Branch branch -> {
-                for (Node child : branch.children) {
+                for (TreeNode child : branch.children) {
                     visit(child, action);
                 }
             }
@@ -102,7 +102,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             if (ours.skipsWith(theirs) || ours.opensWith(theirs)) {
                 continue;
             }
-            int order = ours.isOver() ? 1 : theirs.isOver() ? -1 : Node.compare(ours.key(), theirs.key());
+            int order = ours.isOver() ? 1 : theirs.isOver() ? -1 : TreeNode.compare(ours.key(), theirs.key());
             if (order > 0) {
                 action.accept((K) theirs.key(), null);
             } else if (order < 0 || ours.value() != theirs.value()) {
@@ -129,10 +129,10 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
     }
 
     private static <K extends Comparable<? super K>> boolean visit(
-            Node node, @Nullable K from, BiPredicate<Object, Object> more) {
+            TreeNode node, @Nullable K from, BiPredicate<Object, Object> more) {
         return switch (node) {
             case Leaf leaf -> {
-                int at = from == null ? 0 : Node.search(leaf.keys, from);
+                int at = from == null ? 0 : TreeNode.search(leaf.keys, from);
                 for (int i = at < 0 ? -at - 1 : at; i < leaf.keys.length; i++) {
                     if (!more.test(leaf.keys[i], leaf.values[i])) {
                         yield false;
@@ -141,7 +141,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
                 yield true;
             }
             case Branch branch -> {
-                int first = from == null ? 0 : Node.childIndex(branch.keys, from);
+                int first = from == null ? 0 : TreeNode.childIndex(branch.keys, from);
                 for (int i = first; i < branch.children.length; i++) {
                     if (!visit(branch.children[i], i == first ? from : null, more)) {
                         yield false;
@@ -193,9 +193,9 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
 
     // Only put() adds entries, and it is typed.
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <K extends Comparable<? super K>, V> @Nullable V find(Node start, K key) {
-        Leaf leaf = Node.leafOf(start, key);
-        int at = Node.search(leaf.keys, key);
+    private static <K extends Comparable<? super K>, V> @Nullable V find(TreeNode start, K key) {
+        Leaf leaf = TreeNode.leafOf(start, key);
+        int at = TreeNode.search(leaf.keys, key);
         return at < 0 ? null : (V) leaf.values[at];
     }
 
@@ -209,7 +209,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
         private SortedTable<K, V> table;
 
         private Owner owner = NOBODY;
-        private Node root;
+        private TreeNode root;
         private int size;
 
         /** Put, but not in the tree yet. */
@@ -257,7 +257,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             begin();
             root = delete(root, key);
             while (root instanceof Branch branch && branch.children.length <= 1) {
-                root = branch.children.length == 1 ? branch.children[0] : Node.NO_LEAF;
+                root = branch.children.length == 1 ? branch.children[0] : TreeNode.NO_LEAF;
             }
         }
 
@@ -280,20 +280,20 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             }
         }
 
-        private Node delete(Node node, K key) {
+        private TreeNode delete(TreeNode node, K key) {
             return switch (node) {
                 case Leaf leaf -> deleteFromLeaf(leaf, key);
                 case Branch branch -> {
-                    int at = Node.childIndex(branch.keys, key);
-                    Node child = branch.children[at];
-                    Node changed = delete(child, key);
+                    int at = TreeNode.childIndex(branch.keys, key);
+                    TreeNode child = branch.children[at];
+                    TreeNode changed = delete(child, key);
                     yield changed == child ? branch : repaired(branch, at, changed);
                 }
             };
         }
 
-        private Node deleteFromLeaf(Leaf leaf, K key) {
-            int at = Node.search(leaf.keys, key);
+        private TreeNode deleteFromLeaf(Leaf leaf, K key) {
+            int at = TreeNode.search(leaf.keys, key);
             if (at < 0) {
                 return leaf;
             }
@@ -302,7 +302,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
         }
 
         /** Puts {@code child} back at {@code at}, merged with a neighbour if both fit in one node. */
-        private Node repaired(Branch branch, int at, Node child) {
+        private TreeNode repaired(Branch branch, int at, TreeNode child) {
             if (child.count() == 0) {
                 return new Branch(owner, removed(branch.keys, at), removed(branch.children, at));
             }
@@ -310,10 +310,10 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             if (child.count() > WIDTH / 4 || left < 0) {
                 return branch.with(owner, at, child);
             }
-            Node[] children = branch.children.clone();
+            TreeNode[] children = branch.children.clone();
             children[at] = child;
-            Node a = children[left];
-            Node b = children[left + 1];
+            TreeNode a = children[left];
+            TreeNode b = children[left + 1];
             if (a.count() + b.count() > WIDTH) {
                 return new Branch(owner, branch.keys, children);
             }
@@ -322,7 +322,7 @@ public final class SortedTable<K extends Comparable<? super K>, V> {
             return new Branch(owner, removed(branch.keys, left + 1), children);
         }
 
-        private Node merged(Node a, Node b, Object separator) {
+        private TreeNode merged(TreeNode a, TreeNode b, Object separator) {
             return switch (a) {
                 case Leaf leaf ->
                     new Leaf(owner, concat(leaf.keys, ((Leaf) b).keys), concat(leaf.values, ((Leaf) b).values));

@@ -1,16 +1,16 @@
 package io.gantry.common.table;
 
-import io.gantry.common.table.Node.Branch;
-import io.gantry.common.table.Node.Leaf;
+import io.gantry.common.table.TreeNode.Branch;
+import io.gantry.common.table.TreeNode.Leaf;
 import java.util.ArrayDeque;
 
 /** Goes through a tree, and need not look into nodes that another one has too. */
 final class Walk {
-    private final ArrayDeque<Node> unopened = new ArrayDeque<>();
-    private Leaf leaf = Node.NO_LEAF;
+    private final ArrayDeque<TreeNode> unopened = new ArrayDeque<>();
+    private Leaf leaf = TreeNode.NO_LEAF;
     private int at;
 
-    Walk(Node root) {
+    Walk(TreeNode root) {
         unopened.push(root);
     }
 
@@ -52,7 +52,7 @@ final class Walk {
         return true;
     }
 
-    private static int height(Node node) {
+    private static int height(TreeNode node) {
         return node instanceof Branch branch ? 1 + height(branch.children[0]) : 0;
     }
 

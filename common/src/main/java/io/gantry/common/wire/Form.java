@@ -59,8 +59,8 @@ final class Form {
     }
 
     /** The parameters as the tree that the dots in their names describe. */
-    Node tree() {
-        var root = new Node();
+    ParameterTree tree() {
+        var root = new ParameterTree();
         long parts = 0;
         for (Parameter parameter : parameters) {
             parts += 1
@@ -76,12 +76,12 @@ final class Form {
     }
 
     /** A parameter such as {@code Key} in {@code Tags.member.1.Key=a}, or what leads there. */
-    static final class Node {
+    static final class ParameterTree {
         private @Nullable String value;
-        private Map<String, Node> children = Map.of();
+        private Map<String, ParameterTree> children = Map.of();
 
         private void put(String path, String text) {
-            Node node = this;
+            ParameterTree node = this;
             int start = 0;
             for (int depth = 0; start <= path.length(); depth++) {
                 if (depth == DEEPEST) {
@@ -97,14 +97,14 @@ final class Form {
             node.value = text;
         }
 
-        private Node child(String name) {
+        private ParameterTree child(String name) {
             if (children.isEmpty()) {
                 children = new LinkedHashMap<>();
             }
-            return children.computeIfAbsent(name, _ -> new Node());
+            return children.computeIfAbsent(name, _ -> new ParameterTree());
         }
 
-        Map<String, Node> children() {
+        Map<String, ParameterTree> children() {
             return children;
         }
 
@@ -117,7 +117,7 @@ final class Form {
         }
 
         @Nullable String text(String child) {
-            Node found = children.get(child);
+            ParameterTree found = children.get(child);
             return found == null ? null : found.text();
         }
 
@@ -129,10 +129,10 @@ final class Form {
         }
 
         /** The numbered children of this node, or of the one called {@code wrapper}, if any. */
-        Collection<Node> numbered(String wrapper) {
+        Collection<ParameterTree> numbered(String wrapper) {
             expectParts();
-            Node parent = children.getOrDefault(wrapper, this);
-            var sorted = new TreeMap<Integer, Node>();
+            ParameterTree parent = children.getOrDefault(wrapper, this);
+            var sorted = new TreeMap<Integer, ParameterTree>();
             parent.children.forEach((name, child) -> {
                 if (sorted.put(index(name), child) != null) {
                     throw WireException.malformed("The index " + name + " comes twice");

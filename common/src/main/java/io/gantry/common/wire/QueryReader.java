@@ -1,6 +1,6 @@
 package io.gantry.common.wire;
 
-import io.gantry.common.wire.Form.Node;
+import io.gantry.common.wire.Form.ParameterTree;
 import io.gantry.common.wire.Shape.ListOf;
 import io.gantry.common.wire.Shape.MapOf;
 import io.gantry.common.wire.Shape.Member;
@@ -17,7 +17,7 @@ final class QueryReader {
 
     private QueryReader() {}
 
-    static SdkPojo structure(Node node, Structure structure) {
+    static SdkPojo structure(ParameterTree node, Structure structure) {
         node.expectParts();
         SdkPojo builder = structure.newBuilder();
         Map<String, Member> members = structure.members();
@@ -28,7 +28,8 @@ final class QueryReader {
             }
         });
         for (Member member : members.values()) {
-            Node child = SqsQuery.isFlattened(member) ? node.children().get(SqsQuery.elementName(member)) : null;
+            ParameterTree child =
+                    SqsQuery.isFlattened(member) ? node.children().get(SqsQuery.elementName(member)) : null;
             if (child != null) {
                 member.set(builder, value(child, SqsQuery.shape(member)));
             }
@@ -36,7 +37,7 @@ final class QueryReader {
         return Structure.build(builder);
     }
 
-    private static Object value(Node node, Shape shape) {
+    private static Object value(ParameterTree node, Shape shape) {
         return switch (shape) {
             case Scalar scalar -> scalar(node.text(), scalar);
             case Structure structure -> structure(node, structure);
@@ -48,11 +49,11 @@ final class QueryReader {
         };
     }
 
-    private static Map<String, Object> map(Node node, MapOf map) {
+    private static Map<String, Object> map(ParameterTree node, MapOf map) {
         Map<String, Object> values = new LinkedHashMap<>();
-        for (Node entry : node.numbered("entry")) {
+        for (ParameterTree entry : node.numbered("entry")) {
             String key = entry.text(map.keyName());
-            Node value = entry.children().get(map.valueName());
+            ParameterTree value = entry.children().get(map.valueName());
             if (key == null || value == null) {
                 throw WireException.malformed("An entry of a map lacks its key or its value");
             }

@@ -39,7 +39,7 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.startup.GroupDiscovery;
-import io.gantry.control.startup.LiveMembers;
+import io.gantry.control.startup.LiveStoreAddresses;
 import io.gantry.control.startup.NodeStorage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -130,10 +130,10 @@ final class NodeWiring {
 
     private HazelcastLiveStore startLiveStore(NodeTls tls) {
         Peer self = config.self();
-        List<String> addresses = LiveMembers.of(config, members());
+        List<String> addresses = LiveStoreAddresses.of(config, members());
         var store = HazelcastLiveStore.of("gantry", self.host(), self.livePort(), addresses, tls);
         raft.addMembersListener(peers -> store.members(
-                LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
+                LiveStoreAddresses.of(config, peers.stream().map(Peer::of).toList())));
         return closer.on(store);
     }
 

@@ -6,8 +6,8 @@ import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
 import io.gantry.control.admin.KeyCalls;
-import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.admin.PlanCall;
+import io.gantry.control.admin.RaftMemberCalls;
 import io.gantry.control.admin.RegionalCall;
 import io.gantry.control.admin.RotateRootKey;
 import io.gantry.control.admin.SaveSnapshot;
@@ -49,7 +49,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         NodeContext context = node.context;
         CommandLog commands = context.commands();
         RandomGenerator random = context.random();
-        var members = new MemberCalls(raft.membership(), node.peerClient);
+        var members = new RaftMemberCalls(raft.membership(), node.peerClient);
         Map<String, OperatorCall> calls = new HashMap<>(members.byName());
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));

@@ -2,7 +2,7 @@ package io.gantry.launcher.admin;
 
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.LocalMembers;
+import io.gantry.launcher.local.LocalRaftMembers;
 import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
@@ -50,12 +50,12 @@ public final class MembersCommand implements Runnable {
         }
     }
 
-    private static LocalMembers local(RemoteOptions remote, Progress progress, String id) {
+    private static LocalRaftMembers local(RemoteOptions remote, Progress progress, String id) {
         if (remote.elsewhere()) {
             throw new Failure("Where is %s? Start it there with the setting join, and name it as %s=HOST:PORT."
                     .formatted(id, id));
         }
-        return new LocalMembers(remote.layout(), progress);
+        return new LocalRaftMembers(remote.layout(), progress);
     }
 
     /** Whether the node is one of this machine's. */

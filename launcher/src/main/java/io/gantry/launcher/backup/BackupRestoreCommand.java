@@ -12,7 +12,7 @@ import io.gantry.control.kernel.raft.Backup;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.options.ShapeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             DataDirectories.restoreOwnership(targets);
         }
         if (local != null && external != null) {
-            for (Member node : local.controlPlane()) {
+            for (LocalProcess node : local.controlPlane()) {
                 configureStore(layout.config(node), external);
             }
         }

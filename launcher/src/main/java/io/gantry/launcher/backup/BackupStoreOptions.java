@@ -10,7 +10,7 @@ import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.options.HomeOption;
 import io.gantry.launcher.text.Failure;
@@ -56,7 +56,7 @@ final class BackupStoreOptions {
         if (Installation.exists(layout())) {
             return layout().config(Installation.open(layout()).controlPlane().getFirst());
         }
-        Path installed = new HostFiles(Path.of("/")).config(Member.Kind.CONTROL_PLANE);
+        Path installed = new HostFiles(Path.of("/")).config(LocalProcess.Kind.CONTROL_PLANE);
         return Files.exists(installed) ? installed : null;
     }
 

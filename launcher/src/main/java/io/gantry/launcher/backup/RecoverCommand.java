@@ -11,7 +11,7 @@ import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.local.WorkerEndpoints;
@@ -86,19 +86,19 @@ public final class RecoverCommand implements Callable<Integer> {
     /** The other nodes of this machine are compared too, and make room for new ones. */
     private void recoverHere(Layout layout, String chosen) {
         Installation installation = Installation.open(layout);
-        Member node = installation.member(chosen);
+        LocalProcess node = installation.member(chosen);
         if (!node.isNode()) {
             throw new Failure(chosen + " is a worker; name a node, such as n1.");
         }
         var supervisor = new Supervisor(layout, Distribution.own());
         requireStopped(supervisor, node);
-        List<Member> others = installation.controlPlane().stream()
+        List<LocalProcess> others = installation.controlPlane().stream()
                 .filter(member -> !member.equals(node))
                 .toList();
         var everyone = new ArrayList<>(compare);
-        for (Member other : others) {
+        for (LocalProcess other : others) {
             if (supervisor.find(other) != null) {
-                everyone.add(Member.HOST + ':' + other.port());
+                everyone.add(LocalProcess.HOST + ':' + other.port());
             } else if (Files.isDirectory(layout.data(other))) {
                 everyone.add(layout.data(other).toString());
             }
@@ -117,7 +117,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 others.isEmpty() ? "NODE" : others.getFirst().name());
     }
 
-    private static void requireStopped(Supervisor supervisor, Member node) {
+    private static void requireStopped(Supervisor supervisor, LocalProcess node) {
         if (supervisor.find(node) != null) {
             throw new Failure("%s runs still; stop it first (gantry kill %s).".formatted(node.name(), node.name()));
         }

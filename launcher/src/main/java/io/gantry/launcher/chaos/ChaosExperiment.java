@@ -4,7 +4,7 @@ import io.gantry.launcher.chaos.ClusterWatch.View;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Startup;
 import io.gantry.launcher.text.Durations;
@@ -161,8 +161,8 @@ final class ChaosExperiment {
         leaders.pollFast(true);
         calm(load, cluster);
         String leader = leader();
-        List<Member> hit = targets.find(plan.words(), leader);
-        Set<String> nodes = names(hit, Member::isNode);
+        List<LocalProcess> hit = targets.find(plan.words(), leader);
+        Set<String> nodes = names(hit, LocalProcess::isNode);
         cluster.avoid(nodes);
         long fault = System.nanoTime();
         faults.inject(plan.fault(), hit, plan.duration());
@@ -204,7 +204,7 @@ final class ChaosExperiment {
         }
     }
 
-    private void tellFault(int number, List<Member> hit, boolean leads) {
+    private void tellFault(int number, List<LocalProcess> hit, boolean leads) {
         progress.done("round %d: %s of %s%s for %s"
                 .formatted(
                         number,
@@ -223,8 +223,8 @@ final class ChaosExperiment {
                                 : "well after " + ChaosReport.millis(round.wellAfterMillis())));
     }
 
-    private static Set<String> names(List<Member> members, Predicate<Member> wanted) {
-        return members.stream().filter(wanted).map(Member::name).collect(Collectors.toSet());
+    private static Set<String> names(List<LocalProcess> members, Predicate<LocalProcess> wanted) {
+        return members.stream().filter(wanted).map(LocalProcess::name).collect(Collectors.toSet());
     }
 
     private String leader() {
@@ -260,7 +260,7 @@ final class ChaosExperiment {
         List<URI> nodes = Stream.concat(
                         installation.controlPlane().stream().filter(node -> !avoided.contains(node.name())),
                         installation.controlPlane().stream().filter(node -> avoided.contains(node.name())))
-                .map(Member::url)
+                .map(LocalProcess::url)
                 .toList();
         return session.api(nodes);
     }

@@ -4,7 +4,7 @@ import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape.Structure;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Patience;
 import java.io.IOException;
@@ -56,7 +56,9 @@ final class ChaosLoad implements AutoCloseable {
     private volatile boolean running = true;
 
     ChaosLoad(Session session, Credentials credentials, ChaosProbe probe) {
-        nodes = session.installation().controlPlane().stream().map(Member::url).toList();
+        nodes = session.installation().controlPlane().stream()
+                .map(LocalProcess::url)
+                .toList();
         region = session.region();
         this.credentials = credentials;
         this.probe = probe;

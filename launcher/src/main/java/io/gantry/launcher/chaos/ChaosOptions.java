@@ -4,7 +4,7 @@ import io.gantry.launcher.chaos.ChaosExperiment.Plan;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.options.HomeOption;
 import io.gantry.launcher.text.Durations;
@@ -64,7 +64,7 @@ final class ChaosOptions {
     }
 
     /** The members of these names, which are not drawn. */
-    List<Member> members(List<String> names) {
+    List<LocalProcess> members(List<String> names) {
         Installation installation = Installation.open(layout());
         return names.stream().map(installation::member).toList();
     }

@@ -4,7 +4,7 @@ import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Installation.EngineKind;
+import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.sample.SampleImage;
 import io.gantry.launcher.text.Failure;
@@ -107,7 +107,7 @@ final class ChaosProbe {
                 .essential(true)
                 .cpu(8)
                 .memory(16);
-        if (session.installation().engine() == EngineKind.PROCESS) {
+        if (session.installation().engine() == ContainerEngineKind.PROCESS) {
             return container.image("host").command("sleep", "1000000").build();
         }
         try (ContainerEngine engine = ContainerEngine.open()) {

@@ -1,7 +1,7 @@
 package io.gantry.launcher.chaos;
 
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.text.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,8 +30,8 @@ final class ChaosTargets {
      *
      * @param leader who leads now; null if nobody does
      */
-    List<Member> find(List<String> words, @Nullable String leader) {
-        Set<Member> found = new LinkedHashSet<>();
+    List<LocalProcess> find(List<String> words, @Nullable String leader) {
+        Set<LocalProcess> found = new LinkedHashSet<>();
         for (String word : words) {
             switch (word) {
                 case ANY_NODE, ANY_WORKER -> {}
@@ -46,7 +46,7 @@ final class ChaosTargets {
         }
         for (String word : words) {
             if (word.equals(ANY_NODE)) {
-                found.add(any(Member::isNode, found, "node"));
+                found.add(any(LocalProcess::isNode, found, "node"));
             } else if (word.equals(ANY_WORKER)) {
                 found.add(any(member -> !member.isNode(), found, "worker"));
             }
@@ -54,8 +54,8 @@ final class ChaosTargets {
         return List.copyOf(found);
     }
 
-    private Member any(Predicate<Member> wanted, Set<Member> taken, String what) {
-        List<Member> left = new ArrayList<>(installation.members());
+    private LocalProcess any(Predicate<LocalProcess> wanted, Set<LocalProcess> taken, String what) {
+        List<LocalProcess> left = new ArrayList<>(installation.members());
         left.removeIf(member -> !wanted.test(member) || taken.contains(member));
         if (left.isEmpty()) {
             throw new Failure("There is no other %s.".formatted(what));

@@ -2,7 +2,7 @@ package io.gantry.launcher.chaos;
 
 import io.gantry.common.time.ClockOffset;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.text.Failure;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ClockFile {
     private ClockFile() {}
 
-    static void check(Member member, ProcessId process) {
+    static void check(LocalProcess member, ProcessId process) {
         if (!isFollowed(process)) {
             throw new Failure(
                     "%s does not look for an offset of its clock. \"gantry kill %s\" and \"gantry up\" start it so that it does."

@@ -1,6 +1,6 @@
 package io.gantry.launcher.chaos;
 
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Startup;
 import io.gantry.launcher.text.Durations;
 import java.time.Duration;
@@ -23,7 +23,7 @@ sealed interface Fault {
      * @param from the processes on the other side; null for all that are not named
      * @param oneWay whether only what the named ones send is lost
      */
-    record Partition(@Nullable List<Member> from, boolean oneWay) implements Fault {}
+    record Partition(@Nullable List<LocalProcess> from, boolean oneWay) implements Fault {}
 
     /** Whatever makes sure that data is on the disk takes longer by so much. */
     record SlowDisk(Duration delay) implements Fault {}
@@ -46,7 +46,7 @@ sealed interface Fault {
     default String text() {
         return switch (this) {
             case Kill _, Pause _ -> kind().word();
-            case Partition(List<Member> from, boolean oneWay) ->
+            case Partition(List<LocalProcess> from, boolean oneWay) ->
                 kind().word() + (from == null ? "" : " from " + Startup.names(from)) + (oneWay ? ", one way" : "");
             case SlowDisk(Duration delay) -> kind().word() + " by " + Durations.span(delay);
             case ClockSkew(Duration by) ->

@@ -1,7 +1,7 @@
 package io.gantry.launcher.chaos;
 
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Tool;
@@ -35,7 +35,7 @@ final class Faults {
     }
 
     /** Says why a fault cannot be done to these, before anything is done. */
-    void check(Fault fault, List<Member> members) {
+    void check(Fault fault, List<LocalProcess> members) {
         members.forEach(this::process);
         switch (fault) {
             case Fault.Kill _, Fault.Pause _ -> {}
@@ -50,7 +50,7 @@ final class Faults {
      *
      * @param planned how long it is to last, for those who look at it
      */
-    synchronized void inject(Fault fault, List<Member> members, Duration planned) {
+    synchronized void inject(Fault fault, List<LocalProcess> members, Duration planned) {
         if (closed) {
             throw new Failure("Interrupted.");
         }
@@ -60,7 +60,7 @@ final class Faults {
                 journal.write(record(fault, members, planned));
                 network.cut(members, partition);
             } else {
-                for (Member member : members) {
+                for (LocalProcess member : members) {
                     inject(fault, member, record(fault, List.of(member), planned));
                 }
             }
@@ -70,17 +70,17 @@ final class Faults {
         }
     }
 
-    private ActiveFault record(Fault fault, List<Member> members, Duration planned) {
+    private ActiveFault record(Fault fault, List<LocalProcess> members, Duration planned) {
         return new ActiveFault(
                 fault.kind(),
-                members.stream().map(Member::name).toList(),
+                members.stream().map(LocalProcess::name).toList(),
                 fault.text(),
                 System.currentTimeMillis(),
                 planned.toMillis(),
                 null);
     }
 
-    private void inject(Fault fault, Member member, ActiveFault record) {
+    private void inject(Fault fault, LocalProcess member, ActiveFault record) {
         ProcessId process = process(member);
         journal.write(record.by(process));
         switch (fault) {
@@ -96,7 +96,7 @@ final class Faults {
         }
     }
 
-    private ProcessId process(Member member) {
+    private ProcessId process(LocalProcess member) {
         ProcessId process = session.supervisor().find(member);
         if (process == null) {
             throw new Failure(member.name() + " does not run.");
@@ -110,11 +110,11 @@ final class Faults {
     }
 
     /** What the tracer of a process says. */
-    private Path words(Member member) {
+    private Path words(LocalProcess member) {
         return session.installation().layout().faults().resolve(member.name() + ".strace");
     }
 
-    private Path file(Member member) {
+    private Path file(LocalProcess member) {
         return session.installation().layout().clockOffset(member);
     }
 
@@ -181,13 +181,13 @@ final class Faults {
     }
 
     private void restart(String name) {
-        Member member = member(name);
+        LocalProcess member = member(name);
         if (session.supervisor().find(member) == null) {
             session.supervisor().start(member);
         }
     }
 
-    private Member member(String name) {
+    private LocalProcess member(String name) {
         return session.installation().member(name);
     }
 

@@ -3,7 +3,7 @@ package io.gantry.launcher.chaos;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.options.HomeOption;
@@ -30,8 +30,8 @@ public final class KillCommand implements Callable<Integer> {
         Layout layout = home.layout();
         Installation installation = Installation.open(layout);
         var supervisor = new Supervisor(layout, Distribution.own());
-        List<Member> members = names.stream().map(installation::member).toList();
-        for (Member member : members) {
+        List<LocalProcess> members = names.stream().map(installation::member).toList();
+        for (LocalProcess member : members) {
             ProcessId process = supervisor.find(member);
             if (process == null) {
                 throw new Failure(member.name() + " does not run.");

@@ -1,6 +1,6 @@
 package io.gantry.launcher.chaos;
 
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeStatus;
 import io.gantry.launcher.local.StatusPages;
 import io.gantry.launcher.text.Patience;
@@ -36,7 +36,7 @@ final class LeaderWatch implements AutoCloseable {
      */
     record Sighting(long nanos, String node, @Nullable String leader, long term) {}
 
-    void start(List<Member> nodes) {
+    void start(List<LocalProcess> nodes) {
         nodes.forEach(node -> threads.execute(() -> keepAsking(node)));
     }
 
@@ -45,7 +45,7 @@ final class LeaderWatch implements AutoCloseable {
         this.fast = fast;
     }
 
-    private void keepAsking(Member node) {
+    private void keepAsking(LocalProcess node) {
         Sighting last = null;
         while (running) {
             NodeStatus status = pages.status(node);
@@ -76,9 +76,9 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     /** Who leads by the latest term that any node tells of; null if none tells of a leader. */
-    static @Nullable String leader(StatusPages pages, List<Member> nodes) {
+    static @Nullable String leader(StatusPages pages, List<LocalProcess> nodes) {
         NodeStatus latest = null;
-        for (Member node : nodes) {
+        for (LocalProcess node : nodes) {
             NodeStatus status = pages.status(node);
             boolean isLater =
                     status != null && status.leader() != null && (latest == null || status.term() > latest.term());

@@ -2,9 +2,9 @@ package io.gantry.launcher.chaos;
 
 import io.gantry.launcher.chaos.Sockets.Pair;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Member;
-import io.gantry.launcher.local.MemberGroup;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.ProcessId;
+import io.gantry.launcher.local.ProcessUserGroup;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.local.Tool;
@@ -35,7 +35,7 @@ final class NetworkCut {
         supervisor = session.supervisor();
     }
 
-    void check(List<Member> side, Fault.Partition partition) {
+    void check(List<LocalProcess> side, Fault.Partition partition) {
         if (!Tool.isRoot()) {
             throw new Failure("partition changes the machine's packet filter, which only root may do.");
         }
@@ -43,8 +43,8 @@ final class NetworkCut {
             throw new Failure("partition needs nft, which is not on this machine. On Debian or Ubuntu:"
                     + " apt-get install nftables");
         }
-        List<Member> others = others(side, partition.from());
-        for (Member member : side) {
+        List<LocalProcess> others = others(side, partition.from());
+        for (LocalProcess member : side) {
             if (others.contains(member)) {
                 throw new Failure(member.name() + " cannot be cut off from itself.");
             }
@@ -52,9 +52,9 @@ final class NetworkCut {
         if (others.isEmpty()) {
             throw new Failure("There is nobody left to cut off from.");
         }
-        for (Member member : installation.members()) {
+        for (LocalProcess member : installation.members()) {
             ProcessId process = supervisor.find(member);
-            if (process != null && !MemberGroup.holds(member, process)) {
+            if (process != null && !ProcessUserGroup.holds(member, process)) {
                 throw new Failure(
                         "%s was not started by root in a group of its own, by which its packets are known. \"gantry kill %s\" and \"gantry up\" as root start it anew."
                                 .formatted(member.name(), member.name()));
@@ -62,15 +62,15 @@ final class NetworkCut {
         }
     }
 
-    private List<Member> others(List<Member> side, @Nullable List<Member> from) {
+    private List<LocalProcess> others(List<LocalProcess> side, @Nullable List<LocalProcess> from) {
         return from != null
                 ? from
                 : installation.members().stream().filter(m -> !side.contains(m)).toList();
     }
 
     /** From the return on nothing gets through, on connections old or new. */
-    void cut(List<Member> side, Fault.Partition partition) {
-        List<Member> others = others(side, partition.from());
+    void cut(List<LocalProcess> side, Fault.Partition partition) {
+        List<LocalProcess> others = others(side, partition.from());
         restore();
         Tool.run(rules(table(), side, others, partition.oneWay()), List.of("nft", "-f", "-"));
         // Only now: whoever sends from here on is remembered by the rules.
@@ -79,7 +79,7 @@ final class NetworkCut {
                 List.of("nft", "-f", "-"));
     }
 
-    private List<Pair> sockets(List<Member> members) {
+    private List<Pair> sockets(List<LocalProcess> members) {
         return members.stream()
                 .map(supervisor::find)
                 .filter(Objects::nonNull)
@@ -106,7 +106,7 @@ final class NetworkCut {
         return "gantry_chaos_" + installation.port();
     }
 
-    static String rules(String table, List<Member> side, List<Member> others, boolean oneWay) {
+    static String rules(String table, List<LocalProcess> side, List<LocalProcess> others, boolean oneWay) {
         String back = oneWay ? "" : """
                           meta mark %1$d tcp dport { %2$s } counter drop
                           meta mark %1$d tcp dport . tcp sport @side counter drop
@@ -151,13 +151,13 @@ final class NetworkCut {
                         back);
     }
 
-    private static String groups(List<Member> members) {
+    private static String groups(List<LocalProcess> members) {
         return members.stream()
-                .map(member -> String.valueOf(MemberGroup.of(member)))
+                .map(member -> String.valueOf(ProcessUserGroup.of(member)))
                 .collect(Collectors.joining(", "));
     }
 
-    private static String listening(List<Member> members) {
+    private static String listening(List<LocalProcess> members) {
         return members.stream()
                 .flatMap(member -> member.ports().stream())
                 .map(String::valueOf)

@@ -13,8 +13,8 @@ import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Failure;
@@ -87,7 +87,7 @@ final class MachineChecks {
         subjects.add("the installation in " + layout.home());
         Session session = Session.open(layout);
         Path data = layout.data(session.installation().controlPlane().getFirst());
-        List<Member> workers = session.installation().workerMembers();
+        List<LocalProcess> workers = session.installation().workerMembers();
         if (workers.isEmpty()) {
             add(DiskChecks.space(List.of(data)), HostCheck.DISK);
         } else {

@@ -7,7 +7,7 @@ import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.options.ChoiceOptions;

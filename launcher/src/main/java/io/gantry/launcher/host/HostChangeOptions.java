@@ -6,7 +6,7 @@ import io.gantry.common.model.IpRange;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;

@@ -2,7 +2,7 @@ package io.gantry.launcher.host;
 
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.Tool;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.docker.image.RegistryTrust;

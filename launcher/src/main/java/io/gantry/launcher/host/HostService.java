@@ -2,8 +2,8 @@ package io.gantry.launcher.host;
 
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.LogFile;
-import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.StartWait;
 import io.gantry.launcher.local.Tool;

@@ -8,7 +8,7 @@ import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.doctor.DoctorCommand;
 import io.gantry.launcher.local.HostFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.options.BalancerRangeOption;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;

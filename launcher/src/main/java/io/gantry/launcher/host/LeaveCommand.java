@@ -9,7 +9,7 @@ import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Leftovers;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;

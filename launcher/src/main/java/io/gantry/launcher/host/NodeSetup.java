@@ -7,7 +7,7 @@ import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.HostFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import java.io.IOException;
 import java.net.URI;

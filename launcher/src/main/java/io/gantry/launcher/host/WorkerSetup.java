@@ -5,7 +5,7 @@ import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Leftovers;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.worker.WorkerConfig;

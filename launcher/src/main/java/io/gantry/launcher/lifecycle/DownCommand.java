@@ -7,8 +7,8 @@ import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.Leftovers;
 import io.gantry.launcher.local.LocalMachines;
-import io.gantry.launcher.local.Member;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Startup;
@@ -69,7 +69,8 @@ public final class DownCommand implements Callable<Integer> {
         leftovers.stopDataPlanes();
         int tasks = leftovers.stop();
         leftovers.stopGuards();
-        String what = installation.engine() == Installation.EngineKind.DOCKER ? "containers" : "processes of tasks";
+        String what =
+                installation.engine() == Installation.ContainerEngineKind.DOCKER ? "containers" : "processes of tasks";
         progress.done("%d %s removed".formatted(tasks, what));
         end(Kind.CONTROL_PLANE, supervisor, installation, progress);
         // After the nodes, which would replace them.
@@ -78,7 +79,7 @@ public final class DownCommand implements Callable<Integer> {
     }
 
     private static void end(Kind kind, Supervisor supervisor, Installation installation, Progress progress) {
-        List<Member> running = supervisor.running(
+        List<LocalProcess> running = supervisor.running(
                 installation.members().stream().filter(m -> m.kind() == kind).toList());
         if (running.isEmpty()) {
             return;

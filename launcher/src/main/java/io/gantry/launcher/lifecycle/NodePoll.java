@@ -1,7 +1,7 @@
 package io.gantry.launcher.lifecycle;
 
 import io.gantry.launcher.lifecycle.NodeProbe.Outcome;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeStatus;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.StatusPages;
@@ -36,7 +36,7 @@ record NodePoll(List<NodeProbe> nodes) {
                         .toList());
     }
 
-    private static NodeProbe probe(Session session, Member node) {
+    private static NodeProbe probe(Session session, LocalProcess node) {
         return session.supervisor().find(node) == null
                 ? NodeProbe.stopped(node.name(), node.url())
                 : NodeProbe.ask(session.pages(), node.name(), node.url());

@@ -9,7 +9,7 @@ import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Startup;
 import io.gantry.launcher.local.Supervisor;
@@ -108,7 +108,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     private static void createAuthority(Installation installation) {
         var authority = CertificateAuthority.generate(Instant.now());
         try {
-            for (Member node : installation.controlPlane()) {
+            for (LocalProcess node : installation.controlPlane()) {
                 Path data = installation.layout().data(node);
                 PrivateDirectory.ensure(data);
                 TlsFiles.in(data).write(authority);

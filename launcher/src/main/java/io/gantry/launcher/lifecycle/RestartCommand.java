@@ -3,7 +3,7 @@ package io.gantry.launcher.lifecycle;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.RollingRestart;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.options.HomeOption;
@@ -37,7 +37,7 @@ public final class RestartCommand implements Callable<Integer> {
         Layout layout = home.layout();
         Session session = Session.open(layout);
         Installation installation = session.installation();
-        List<Member> chosen = names.isEmpty()
+        List<LocalProcess> chosen = names.isEmpty()
                 ? installation.members()
                 : names.stream().distinct().map(installation::member).toList();
         var restart = new RollingRestart(session, new Progress(System.out));
@@ -46,10 +46,10 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /** Nodes before workers, and the leader as the last of the nodes: it has to move only once. */
-    private static List<Member> ordered(Session session, List<Member> chosen) {
-        var followers = new ArrayList<Member>();
-        var leaders = new ArrayList<Member>();
-        for (Member member : chosen) {
+    private static List<LocalProcess> ordered(Session session, List<LocalProcess> chosen) {
+        var followers = new ArrayList<LocalProcess>();
+        var leaders = new ArrayList<LocalProcess>();
+        for (LocalProcess member : chosen) {
             if (member.isNode()) {
                 (RollingRestart.leads(session, member) ? leaders : followers).add(member);
             }

@@ -6,7 +6,7 @@ import io.gantry.launcher.chaos.RequestFaultsCommand;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.ClusterTables;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeStatus;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Session;
@@ -68,7 +68,7 @@ final class StatusReport {
                 : RemoteStatusReport.unknownJson();
         new QuorumReport(poll, true).addTo(json);
         var processes = json.putArray("processes");
-        for (Member member : installation.members()) {
+        for (LocalProcess member : installation.members()) {
             ProcessId process = session.supervisor().find(member);
             ObjectNode row = processes
                     .addObject()
@@ -118,7 +118,7 @@ final class StatusReport {
 
     Table processes() {
         var table = new Table("PROCESS", "STATE", "PID", "MEMORY", "ADDRESS");
-        for (Member member : installation.members()) {
+        for (LocalProcess member : installation.members()) {
             ProcessId process = session.supervisor().find(member);
             if (process == null) {
                 table.row(member.name(), "stopped", "-", "-", "-");
@@ -134,7 +134,7 @@ final class StatusReport {
         return table;
     }
 
-    private String role(Member node) {
+    private String role(LocalProcess node) {
         NodeStatus status = poll.status(node.name());
         if (status == null) {
             return poll.isReachable(node.name()) ? "unknown" : "silent";

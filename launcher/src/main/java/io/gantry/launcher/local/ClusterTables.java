@@ -113,7 +113,7 @@ public final class ClusterTables {
                 .flatMap(container -> container.networkBindings().stream())
                 .map(NetworkBinding::hostPort)
                 .distinct()
-                .map(port -> Member.HOST + ":" + port)
+                .map(port -> LocalProcess.HOST + ":" + port)
                 .collect(Collectors.toList());
     }
 }

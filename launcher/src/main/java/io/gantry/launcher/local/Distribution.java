@@ -1,6 +1,6 @@
 package io.gantry.launcher.local;
 
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.text.Failure;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ public record Distribution(Path home) {
     }
 
     /** Runs a process that writes its log to a file. */
-    List<String> command(Member member, Path log) {
+    List<String> command(LocalProcess member, Path log) {
         Kind kind = member.kind();
         var command = new ArrayList<String>();
         command.add(java().toString());

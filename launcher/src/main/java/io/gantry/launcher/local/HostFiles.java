@@ -5,7 +5,7 @@ import io.gantry.common.http.CaBundle;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.control.kernel.tls.TlsFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.text.Failure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

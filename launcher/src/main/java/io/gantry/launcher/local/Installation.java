@@ -2,7 +2,7 @@ package io.gantry.launcher.local;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.gantry.common.config.Settings;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.worker.network.NetworkSettings;
@@ -33,7 +33,7 @@ public record Installation(
         int port,
         int nodes,
         int workers,
-        EngineKind engine,
+        ContainerEngineKind engine,
         List<String> names,
         String region,
         boolean jumboFrames) {
@@ -56,7 +56,7 @@ public record Installation(
     }
 
     /** As it is when it is founded. */
-    public Installation(Layout layout, int port, int nodes, int workers, EngineKind engine) {
+    public Installation(Layout layout, int port, int nodes, int workers, ContainerEngineKind engine) {
         this(layout, port, nodes, workers, engine, founders(nodes), chosenRegion(), true);
     }
 
@@ -70,7 +70,7 @@ public record Installation(
     }
 
     /** What runs the containers. */
-    public enum EngineKind {
+    public enum ContainerEngineKind {
         DOCKER,
         PROCESS
     }
@@ -90,7 +90,7 @@ public record Installation(
                 written.integer("PORT", DEFAULT_PORT, 1, 65_000),
                 written.integer("NODES", 3, 1, 9),
                 written.integer("WORKERS", 2, 0, 50),
-                written.choice("ENGINE", EngineKind.class, EngineKind.DOCKER),
+                written.choice("ENGINE", ContainerEngineKind.class, ContainerEngineKind.DOCKER),
                 names(written),
                 written.region("REGION", chosenRegion()),
                 written.flag("JUMBO_FRAMES", false)));
@@ -122,17 +122,17 @@ public record Installation(
     }
 
     /** A node of the control plane, present or not: each has ports of its own. */
-    static Member node(int port, int nodes, int workers, String name) {
+    static LocalProcess node(int port, int nodes, int workers, String name) {
         Matcher matcher = NODE.matcher(name);
         if (!matcher.matches()) {
             throw new Failure("Nodes of this machine are called n1, n2 ... n99, not %s.".formatted(name));
         }
         int number = Integer.parseInt(matcher.group(1));
         int place = number <= nodes ? number - 1 : workers + number - 1;
-        return new Member(name, Kind.CONTROL_PLANE, port + place * STEP);
+        return new LocalProcess(name, Kind.CONTROL_PLANE, port + place * STEP);
     }
 
-    Member node(String name) {
+    LocalProcess node(String name) {
         return node(port, nodes, workers, name);
     }
 
@@ -154,33 +154,33 @@ public record Installation(
     }
 
     /** Brings a member's settings up to date, and keeps what users have edited. */
-    void saveConfig(Member member) {
-        MemberConfigFile.update(layout.config(member), config(member));
+    void saveConfig(LocalProcess member) {
+        ProcessConfigFile.update(layout.config(member), config(member));
     }
 
     public String engineName() {
-        return engine == EngineKind.DOCKER ? "docker" : "process";
+        return engine == ContainerEngineKind.DOCKER ? "docker" : "process";
     }
 
-    public List<Member> controlPlane() {
+    public List<LocalProcess> controlPlane() {
         return names.stream().map(this::node).toList();
     }
 
-    public List<Member> workerMembers() {
-        var members = new ArrayList<Member>();
+    public List<LocalProcess> workerMembers() {
+        var members = new ArrayList<LocalProcess>();
         for (int i = 0; i < workers; i++) {
-            members.add(new Member("w" + (i + 1), Kind.WORKER, port + (nodes + i) * STEP));
+            members.add(new LocalProcess("w" + (i + 1), Kind.WORKER, port + (nodes + i) * STEP));
         }
         return members;
     }
 
-    public List<Member> members() {
+    public List<LocalProcess> members() {
         var members = new ArrayList<>(controlPlane());
         members.addAll(workerMembers());
         return members;
     }
 
-    public Member member(String name) {
+    public LocalProcess member(String name) {
         return members().stream()
                 .filter(member -> member.name().equals(name))
                 .findFirst()
@@ -188,20 +188,20 @@ public record Installation(
     }
 
     private String known() {
-        return members().stream().map(Member::name).collect(Collectors.joining(", "));
+        return members().stream().map(LocalProcess::name).collect(Collectors.joining(", "));
     }
 
-    private String config(Member member) {
+    private String config(LocalProcess member) {
         return member.isNode() ? nodeConfig(member) : workerConfig(member);
     }
 
-    private String nodeConfig(Member node) {
+    private String nodeConfig(LocalProcess node) {
         if (!names.equals(founders(nodes))) {
             // A node that has lost its data must not found another control plane.
             return joinerConfig(node);
         }
         String peers = controlPlane().stream()
-                .map(peer -> "  - %s=%s:%d".formatted(peer.name(), Member.HOST, peer.port()))
+                .map(peer -> "  - %s=%s:%d".formatted(peer.name(), LocalProcess.HOST, peer.port()))
                 .collect(Collectors.joining("\n"));
         return """
                 node-id: %s
@@ -218,10 +218,10 @@ public record Installation(
                         quoted(layout.clockOffset(node).toString()));
     }
 
-    private String joinerConfig(Member node) {
+    private String joinerConfig(LocalProcess node) {
         String others = controlPlane().stream()
                 .filter(other -> !other.name().equals(node.name()))
-                .map(other -> "  - %s:%d\n".formatted(Member.HOST, other.port()))
+                .map(other -> "  - %s:%d\n".formatted(LocalProcess.HOST, other.port()))
                 .collect(Collectors.joining());
         return """
         node-id: %s
@@ -230,17 +230,17 @@ public record Installation(
         %s""".formatted(
                         node.name(),
                         quoted(layout.data(node).toString()),
-                        Member.HOST,
+                        LocalProcess.HOST,
                         node.port(),
                         others.isEmpty() ? "" : "join:\n" + others);
     }
 
     /** Writes the settings of a node that is to be added to the others. */
-    void saveJoiner(Member node) {
-        MemberConfigFile.update(layout.config(node), joinerConfig(node));
+    void saveJoiner(LocalProcess node) {
+        ProcessConfigFile.update(layout.config(node), joinerConfig(node));
     }
 
-    private String workerConfig(Member worker) {
+    private String workerConfig(LocalProcess worker) {
         var machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         String endpoints =
                 controlPlane().stream().map(node -> "  - " + node.url()).collect(Collectors.joining("\n"));
@@ -282,28 +282,28 @@ public record Installation(
     }
 
     /** A worker uses the root key until "gantry up" has created its own. */
-    private Path credentialsOf(Member worker) {
+    private Path credentialsOf(LocalProcess worker) {
         Path own = layout.workerCredentials(worker);
         return Files.exists(own) ? own : layout.credentials(controlPlane().getFirst());
     }
 
-    private String networkSettings(Member worker) {
+    private String networkSettings(LocalProcess worker) {
         return """
   awsvpc: auto
   tunnel-address: %s
   tunnel-port: %d
   public-range: %s
   balancer-range: %s
-  """.formatted(Member.HOST, tunnelPort(worker), publicRange(worker), balancerRange())
+  """.formatted(LocalProcess.HOST, tunnelPort(worker), publicRange(worker), balancerRange())
                 + (jumboFrames ? "tunnel-mtu: " + NetworkSettings.MAX_TUNNEL_MTU + '\n' : "");
     }
 
-    static int tunnelPort(Member worker) {
+    static int tunnelPort(LocalProcess worker) {
         return worker.port() + TUNNEL_PORT_OFFSET;
     }
 
     /** Installations on other ports get ranges derived from their ports, so that none overlap. */
-    private String publicRange(Member worker) {
+    private String publicRange(LocalProcess worker) {
         return port == DEFAULT_PORT
                 ? "127.77.%d.0/24".formatted(workerMembers().indexOf(worker) + 1)
                 : rangeOf(worker.port());
@@ -320,7 +320,7 @@ public record Installation(
     }
 
     /** The workers stand for machines in different zones. */
-    private String zone(Member worker) {
+    private String zone(LocalProcess worker) {
         return region + (char) ('a' + workerMembers().indexOf(worker) % ZONES);
     }
 

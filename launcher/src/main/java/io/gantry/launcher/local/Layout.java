@@ -24,19 +24,19 @@ public record Layout(Path home) {
         return home.resolve("lock");
     }
 
-    public Path config(Member member) {
+    public Path config(LocalProcess member) {
         return home.resolve("conf").resolve(member.name() + ".yaml");
     }
 
-    public Path data(Member member) {
+    public Path data(LocalProcess member) {
         return home.resolve("data").resolve(member.name());
     }
 
-    public Path credentials(Member node) {
+    public Path credentials(LocalProcess node) {
         return data(node).resolve("root-credentials");
     }
 
-    Path workerCredentials(Member worker) {
+    Path workerCredentials(LocalProcess worker) {
         return data(worker).resolve("credentials");
     }
 
@@ -49,21 +49,21 @@ public record Layout(Path home) {
         return home.resolve("logs");
     }
 
-    public Path log(Member member) {
+    public Path log(LocalProcess member) {
         return logs().resolve(member.name() + ".log");
     }
 
     /** What a process says outside of its log, such as the last words of a JVM. */
-    Path output(Member member) {
+    Path output(LocalProcess member) {
         return logs().resolve(member.name() + ".out");
     }
 
-    Path pid(Member member) {
+    Path pid(LocalProcess member) {
         return home.resolve("run").resolve(member.name() + ".pid");
     }
 
     /** By how much the wall clock of a process is to be off; there only while it is. */
-    public Path clockOffset(Member member) {
+    public Path clockOffset(LocalProcess member) {
         return home.resolve("run").resolve(member.name() + ".clock-offset");
     }
 
@@ -114,7 +114,7 @@ public record Layout(Path home) {
     }
 
     /** Puts aside what a node has that was lost, so that another can take its name. */
-    public void putAside(Member node, String suffix) {
+    public void putAside(LocalProcess node, String suffix) {
         Path data = data(node);
         try {
             if (Files.exists(data)) {
@@ -128,7 +128,7 @@ public record Layout(Path home) {
     }
 
     /** Deletes what a node that is no member any more leaves behind. */
-    void forget(Member node) {
+    void forget(LocalProcess node) {
         delete(data(node));
         delete(config(node));
         delete(pid(node));

@@ -1,7 +1,7 @@
 package io.gantry.launcher.local;
 
 import com.github.dockerjava.api.model.Container;
-import io.gantry.launcher.local.Installation.EngineKind;
+import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.worker.WorkerConfig;
@@ -37,7 +37,7 @@ public final class Leftovers {
 
     private static final Pattern AGENT_ID = Pattern.compile("\"agentId\"\\s*:\\s*\"([^\"]+)\"");
 
-    private final EngineKind engineKind;
+    private final ContainerEngineKind engineKind;
     private final List<Worker> workers;
 
     private record Worker(String name, Path data, Path volumes, int tunnelPort) {}
@@ -46,13 +46,13 @@ public final class Leftovers {
         this(installation, installation.workerMembers());
     }
 
-    Leftovers(Installation installation, List<Member> workers) {
+    Leftovers(Installation installation, List<LocalProcess> workers) {
         this(
                 installation.engine(),
                 workers.stream().map(each -> worker(installation, each)).toList());
     }
 
-    private static Worker worker(Installation installation, Member member) {
+    private static Worker worker(Installation installation, LocalProcess member) {
         return new Worker(
                 member.name(),
                 installation.layout().data(member),
@@ -60,7 +60,7 @@ public final class Leftovers {
                 Installation.tunnelPort(member));
     }
 
-    private Leftovers(EngineKind engineKind, List<Worker> workers) {
+    private Leftovers(ContainerEngineKind engineKind, List<Worker> workers) {
         this.engineKind = engineKind;
         this.workers = workers;
     }
@@ -69,7 +69,7 @@ public final class Leftovers {
     public static Leftovers of(WorkerConfig config) {
         boolean containers = config.engine() != WorkerConfig.ContainerEngine.PROCESS && ContainerEngine.answers();
         return new Leftovers(
-                containers ? EngineKind.DOCKER : EngineKind.PROCESS,
+                containers ? ContainerEngineKind.DOCKER : ContainerEngineKind.PROCESS,
                 List.of(new Worker(
                         "the worker",
                         config.dataDirectory(),
@@ -89,7 +89,7 @@ public final class Leftovers {
     /** The number of containers and processes that run; "engine: auto" can have used both. */
     public int running() {
         int processes = runningProcesses();
-        if (engineKind != EngineKind.DOCKER) {
+        if (engineKind != ContainerEngineKind.DOCKER) {
             return processes;
         }
         try (ContainerEngine engine = ContainerEngine.open()) {
@@ -119,7 +119,7 @@ public final class Leftovers {
 
     /** Ends them; tells how many there were. */
     public int stop() {
-        int tasks = endProcesses() + (engineKind == EngineKind.DOCKER ? removeContainers() : 0);
+        int tasks = endProcesses() + (engineKind == ContainerEngineKind.DOCKER ? removeContainers() : 0);
         workers.forEach(this::unmountVolumes);
         agents().forEach(EfsMounts::unmountAll);
         return tasks;

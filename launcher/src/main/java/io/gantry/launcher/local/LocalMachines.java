@@ -2,7 +2,7 @@ package io.gantry.launcher.local;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.control.machines.MachinesConfig;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.ShortText;
@@ -44,9 +44,9 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
             if (supervisor.running(installation.controlPlane()).isEmpty()) {
                 throw new Failure("The installation is down.");
             }
-            Member machine = find(id);
+            LocalProcess machine = find(id);
             if (machine == null) {
-                machine = new Member(id, Kind.WORKER, freePort());
+                machine = new LocalProcess(id, Kind.WORKER, freePort());
                 Layout layout = installation.layout();
                 PrivateDirectory.ensure(layout.data(machine));
                 HostFiles.write(layout.workerCredentials(machine), credentials, HostFiles.PRIVATE);
@@ -64,7 +64,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     /** Stops a machine's worker and tasks, and deletes its files. */
     public void terminate(String id) {
         locked(() -> {
-            Member machine = find(id);
+            LocalProcess machine = find(id);
             if (machine != null) {
                 stop(List.of(machine));
                 Layout layout = installation.layout();
@@ -85,13 +85,13 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         locked(() -> stop(all()));
     }
 
-    private void start(Member machine) {
+    private void start(LocalProcess machine) {
         if (supervisor.find(machine) == null) {
             supervisor.start(machine);
         }
     }
 
-    private void stop(List<Member> machines) {
+    private void stop(List<LocalProcess> machines) {
         List<ProcessId> processes =
                 machines.stream().map(supervisor::find).filter(Objects::nonNull).toList();
         processes.forEach(ProcessId::terminate);
@@ -101,7 +101,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     }
 
     /** Machines host no load balancers, so that terminating one closes no client's connection. */
-    private Map<String, Object> settings(Member machine, Map<String, String> variables) {
+    private Map<String, Object> settings(LocalProcess machine, Map<String, String> variables) {
         Layout layout = installation.layout();
         var settings = new LinkedHashMap<String, Object>();
         for (String name : List.of("region", "cluster", "zone", "instance-type", "cpu", "memory", "capacity-type")) {
@@ -124,7 +124,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         settings.put("image-pull-behavior", "prefer-cached");
         settings.put("metadata-port", machine.port());
         settings.put("awsvpc", "auto");
-        settings.put("tunnel-address", Member.HOST);
+        settings.put("tunnel-address", LocalProcess.HOST);
         settings.put("tunnel-port", Installation.tunnelPort(machine));
         if (installation.jumboFrames()) {
             settings.put("tunnel-mtu", NetworkSettings.MAX_TUNNEL_MTU);
@@ -140,7 +140,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     }
 
     private int freePort() throws IOException {
-        List<Integer> taken = all().stream().map(Member::port).toList();
+        List<Integer> taken = all().stream().map(LocalProcess::port).toList();
         return IntStream.range(0, MachinesConfig.MAX_LOCAL_MACHINES)
                 .map(slot -> installation.port() + slot * PORT_STEP + PORT_OFFSET)
                 .filter(port -> !taken.contains(port) && Supervisor.isFree(port))
@@ -148,18 +148,18 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
                 .orElseThrow(() -> new Failure("All ports for local machines are taken."));
     }
 
-    private @Nullable Member find(String id) throws IOException {
+    private @Nullable LocalProcess find(String id) throws IOException {
         return all().stream()
                 .filter(machine -> machine.name().equals(id))
                 .findFirst()
                 .orElse(null);
     }
 
-    List<Member> all() throws IOException {
-        var machines = new ArrayList<Member>();
+    List<LocalProcess> all() throws IOException {
+        var machines = new ArrayList<LocalProcess>();
         try (var files = Files.newDirectoryStream(directory(), "i-*[0-9a-f]")) {
             for (Path file : files) {
-                machines.add(new Member(
+                machines.add(new LocalProcess(
                         file.getFileName().toString(),
                         Kind.WORKER,
                         Integer.parseInt(Files.readString(file).strip())));

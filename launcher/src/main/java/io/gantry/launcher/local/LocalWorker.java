@@ -20,7 +20,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A worker of this machine, with the means to kill it and its tasks. */
-public record LocalWorker(Session session, Member member) {
+public record LocalWorker(Session session, LocalProcess member) {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
     /** The workers of "gantry up" and those of Auto Scaling groups. */
@@ -166,7 +166,7 @@ public record LocalWorker(Session session, Member member) {
     }
 
     private boolean usesDocker() {
-        return session.installation().engine() == Installation.EngineKind.DOCKER;
+        return session.installation().engine() == Installation.ContainerEngineKind.DOCKER;
     }
 
     private static ContainerEngine engine() {

@@ -32,13 +32,13 @@ public final class RollingRestart {
         installation = session.installation();
     }
 
-    public static boolean leads(Session session, Member node) {
+    public static boolean leads(Session session, LocalProcess node) {
         NodeStatus status = session.pages().status(node);
         return status != null && node.name().equals(status.leader());
     }
 
-    public void run(List<Member> members) {
-        for (Member member : members) {
+    public void run(List<LocalProcess> members) {
+        for (LocalProcess member : members) {
             if (member.isNode()) {
                 restartNode(member);
             } else {
@@ -47,11 +47,11 @@ public final class RollingRestart {
         }
     }
 
-    private void restartNode(Member node) {
-        List<Member> others = installation.controlPlane().stream()
+    private void restartNode(LocalProcess node) {
+        List<LocalProcess> others = installation.controlPlane().stream()
                 .filter(each -> !each.equals(node))
                 .toList();
-        for (Member other : others) {
+        for (LocalProcess other : others) {
             await(other, "to be ready", () -> session.pages().isReady(other));
         }
         long began = System.nanoTime();
@@ -65,14 +65,14 @@ public final class RollingRestart {
         progress.done("%s restarted in %.1f s".formatted(node.name(), seconds(began)));
     }
 
-    private boolean runsAndIsReady(Member node) {
+    private boolean runsAndIsReady(LocalProcess node) {
         if (supervisor.find(node) == null) {
             throw new Failure(supervisor.lastWords(node));
         }
         return session.pages().isReady(node);
     }
 
-    private void handOver(Member node) {
+    private void handOver(LocalProcess node) {
         try {
             try {
                 transferLeadership(node);
@@ -88,11 +88,11 @@ public final class RollingRestart {
         }
     }
 
-    private void transferLeadership(Member node) {
+    private void transferLeadership(LocalProcess node) {
         session.apiOf(node).operate("transfer-leadership", JsonNodeFactory.instance.objectNode());
     }
 
-    private void restartWorker(Member worker) {
+    private void restartWorker(LocalProcess worker) {
         if (installation.controlPlane().stream().noneMatch(session.pages()::isReady)) {
             restartWithoutQuorum(worker);
             return;
@@ -112,7 +112,7 @@ public final class RollingRestart {
     }
 
     /** The worker resumes from its disk, and connects when a node is ready. */
-    private void restartWithoutQuorum(Member worker) {
+    private void restartWithoutQuorum(LocalProcess worker) {
         installation.saveConfig(worker);
         stop(worker);
         ProcessId process = supervisor.start(worker);
@@ -124,15 +124,15 @@ public final class RollingRestart {
     }
 
     /** Binding the port to find out could make the worker choose another. */
-    private static boolean listens(Member worker) {
-        try (var _ = new Socket(InetAddress.ofLiteral(Member.HOST), worker.port())) {
+    private static boolean listens(LocalProcess worker) {
+        try (var _ = new Socket(InetAddress.ofLiteral(LocalProcess.HOST), worker.port())) {
             return true;
         } catch (IOException notYet) {
             return false;
         }
     }
 
-    private void stop(Member member) {
+    private void stop(LocalProcess member) {
         ProcessId process = supervisor.find(member);
         if (process == null) {
             return;
@@ -144,7 +144,7 @@ public final class RollingRestart {
         }
     }
 
-    private boolean isConnected(Member worker) {
+    private boolean isConnected(LocalProcess worker) {
         return session.remote().reader().workers(Installation.CLUSTER).stream()
                 .filter(ContainerInstance::agentConnected)
                 .anyMatch(each -> worker.name().equals(ShortText.name(each)));
@@ -154,7 +154,7 @@ public final class RollingRestart {
         return Duration.ofNanos(System.nanoTime() - began).toMillis() / 1e3;
     }
 
-    private void await(Member member, String what, BooleanSupplier condition) {
+    private void await(LocalProcess member, String what, BooleanSupplier condition) {
         if (!supervisor.awaitStart(List.of(member), condition)) {
             throw new Failure(
                     "No progress for %d s while waiting for %s %s; nothing more is restarted. See \"gantry logs\"."

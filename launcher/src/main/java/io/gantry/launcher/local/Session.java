@@ -44,7 +44,7 @@ public final class Session {
 
     /** The first key pair that a node has written down; null as long as none has. */
     public @Nullable Credentials credentials() {
-        for (Member node : installation.controlPlane()) {
+        for (LocalProcess node : installation.controlPlane()) {
             Credentials found = Credentials.read(installation.layout().credentials(node));
             if (found != null) {
                 return found;
@@ -58,7 +58,7 @@ public final class Session {
     }
 
     /** The API of that very node. */
-    ApiClient apiOf(Member node) {
+    ApiClient apiOf(LocalProcess node) {
         return new ApiClient(http, List.of(node.url()), knownCredentials(), region());
     }
 
@@ -78,11 +78,11 @@ public final class Session {
 
     public Remote remote() {
         Credentials credentials = knownCredentials();
-        List<Member> running = supervisor.running(installation.controlPlane());
+        List<LocalProcess> running = supervisor.running(installation.controlPlane());
         if (running.isEmpty()) {
             throw new Failure("No node runs; \"gantry up\" starts them.");
         }
-        return new Remote(http, running.stream().map(Member::url).toList(), credentials, region());
+        return new Remote(http, running.stream().map(LocalProcess::url).toList(), credentials, region());
     }
 
     /** That the installation was founded with. */

@@ -28,8 +28,8 @@ public final class Startup {
 
     /** Returns once all nodes serve and all workers are connected. */
     public void run() {
-        List<Member> running = supervisor.running(installation.members());
-        List<Member> stopped = installation.members().stream()
+        List<LocalProcess> running = supervisor.running(installation.members());
+        List<LocalProcess> stopped = installation.members().stream()
                 .filter(m -> !running.contains(m))
                 .toList();
         if (!running.isEmpty()) {
@@ -37,8 +37,8 @@ public final class Startup {
             progress.done(which + " already");
         }
         Supervisor.checkPorts(stopped);
-        start(stopped.stream().filter(Member::isNode).toList());
-        List<Member> nodes = installation.controlPlane();
+        start(stopped.stream().filter(LocalProcess::isNode).toList());
+        List<LocalProcess> nodes = installation.controlPlane();
         await(nodes, "to be ready", () -> nodes.stream().allMatch(session.pages()::isReady));
         await(nodes, "to write the credentials", () -> session.credentials() != null);
         progress.done(leadership(nodes));
@@ -46,7 +46,7 @@ public final class Startup {
         var cluster =
                 CreateClusterRequest.builder().clusterName(Installation.CLUSTER).build();
         session.api().call(cluster, CreateClusterResponse.class);
-        List<Member> workers = new WorkerIdentities(session, progress).provide();
+        List<LocalProcess> workers = new WorkerIdentities(session, progress).provide();
         start(workers.stream().filter(worker -> supervisor.find(worker) == null).toList());
         int expected = workers.size();
         await(
@@ -61,15 +61,15 @@ public final class Startup {
         }
     }
 
-    private void start(List<Member> members) {
+    private void start(List<LocalProcess> members) {
         if (!members.isEmpty()) {
             members.forEach(supervisor::start);
             progress.done(names(members) + " started");
         }
     }
 
-    private String leadership(List<Member> nodes) {
-        for (Member node : nodes) {
+    private String leadership(List<LocalProcess> nodes) {
+        for (LocalProcess node : nodes) {
             NodeStatus status = session.pages().status(node);
             if (status != null && status.leader() != null) {
                 return "%d nodes ready, %s leads (term %d)".formatted(nodes.size(), status.leader(), status.term());
@@ -83,7 +83,7 @@ public final class Startup {
         return status == null ? 0 : status.workers();
     }
 
-    private void await(List<Member> members, String what, BooleanSupplier condition) {
+    private void await(List<LocalProcess> members, String what, BooleanSupplier condition) {
         BooleanSupplier validated = () -> {
             failIfStopped(members);
             return condition.getAsBoolean();
@@ -94,8 +94,8 @@ public final class Startup {
         }
     }
 
-    private void failIfStopped(List<Member> members) {
-        for (Member member : members) {
+    private void failIfStopped(List<LocalProcess> members) {
+        for (LocalProcess member : members) {
             // Workers are not started before the nodes are ready.
             boolean wasStarted = Files.exists(installation.layout().pid(member));
             if (wasStarted && supervisor.find(member) == null) {
@@ -104,7 +104,7 @@ public final class Startup {
         }
     }
 
-    public static String names(List<Member> members) {
-        return members.stream().map(Member::name).collect(Collectors.joining(", "));
+    public static String names(List<LocalProcess> members) {
+        return members.stream().map(LocalProcess::name).collect(Collectors.joining(", "));
     }
 }

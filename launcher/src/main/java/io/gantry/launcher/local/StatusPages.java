@@ -32,7 +32,7 @@ public final class StatusPages {
     }
 
     /** Null of a node that does not answer. */
-    public @Nullable NodeStatus status(Member node) {
+    public @Nullable NodeStatus status(LocalProcess node) {
         String page = text(node.url().resolve("/status"));
         return page == null ? null : parse(node.url(), page);
     }
@@ -47,7 +47,7 @@ public final class StatusPages {
     }
 
     /** Whether the node knows a leader and has caught up. */
-    public boolean isReady(Member node) {
+    public boolean isReady(LocalProcess node) {
         return text(node.url().resolve("/readyz")) != null;
     }
 

@@ -45,7 +45,7 @@ public final class Supervisor {
     private static final List<String> BEFORE_OTHERS = List.of("nice", "-n", "-5");
 
     // The address as such: the name of the loopback may stand for an IPv6 one.
-    private static final InetAddress LOOPBACK = InetAddress.ofLiteral(Member.HOST);
+    private static final InetAddress LOOPBACK = InetAddress.ofLiteral(LocalProcess.HOST);
 
     private final Layout layout;
     private final Distribution distribution;
@@ -55,7 +55,7 @@ public final class Supervisor {
         this.distribution = distribution;
     }
 
-    public @Nullable ProcessId find(Member member) {
+    public @Nullable ProcessId find(LocalProcess member) {
         ProcessId known;
         try {
             known = ProcessId.parse(Files.readString(layout.pid(member)));
@@ -65,14 +65,14 @@ public final class Supervisor {
         return known != null && known.runs() ? known : null;
     }
 
-    public List<Member> running(List<Member> members) {
+    public List<LocalProcess> running(List<LocalProcess> members) {
         return members.stream().filter(member -> find(member) != null).toList();
     }
 
     /** Says of every port that is taken by others, and by whom it is wanted. */
-    public static void checkPorts(List<Member> members) {
+    public static void checkPorts(List<LocalProcess> members) {
         var taken = new ArrayList<String>();
-        for (Member member : members) {
+        for (LocalProcess member : members) {
             for (int port : member.ports()) {
                 if (!isFree(port)) {
                     taken.add("Port %d, which %s needs, is taken; \"ss -ltnp 'sport = :%d'\" tells by whom."
@@ -97,11 +97,11 @@ public final class Supervisor {
     }
 
     /** The process runs on when the launcher and its terminal are gone. */
-    public ProcessId start(Member member) {
+    public ProcessId start(LocalProcess member) {
         var command = new ArrayList<String>();
         command.add("setsid");
         command.addAll(priority(member));
-        command.addAll(MemberGroup.prefix(member));
+        command.addAll(ProcessUserGroup.prefix(member));
         command.addAll(distribution.command(member, layout.log(member)));
         command.addAll(List.of("--config", layout.config(member).toString()));
         Path output = layout.output(member);
@@ -131,17 +131,17 @@ public final class Supervisor {
     }
 
     /** What a command begins with for a node, where that may be, to come before tasks. */
-    private static List<String> priority(Member member) {
+    private static List<String> priority(LocalProcess member) {
         return member.isNode() && Tool.isRoot() && Tool.succeeds(BEFORE_OTHERS, "true") ? BEFORE_OTHERS : List.of();
     }
 
     /** What a process that ended by itself said last. */
-    String lastWords(Member member) {
+    String lastWords(LocalProcess member) {
         return "%s stopped. The end of %s:%n%s"
                 .formatted(member.name(), layout.log(member), String.join(System.lineSeparator(), lastLines(member)));
     }
 
-    private List<String> lastLines(Member member) {
+    private List<String> lastLines(LocalProcess member) {
         var lines = new ArrayList<String>();
         for (Path file : List.of(layout.log(member), layout.output(member))) {
             lines.addAll(LogFile.lastLines(file, 8));
@@ -150,7 +150,7 @@ public final class Supervisor {
     }
 
     /** Waits for a condition while starting members make progress; false once they have stalled. */
-    boolean awaitStart(List<Member> members, BooleanSupplier condition) {
+    boolean awaitStart(List<LocalProcess> members, BooleanSupplier condition) {
         // Written data does not count: a member that is up already could write without end.
         StartWait.Probe<RuntimeException> resident = () -> OptionalLong.of(members.stream()
                 .map(this::find)

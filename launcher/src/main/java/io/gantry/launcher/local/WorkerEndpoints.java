@@ -13,8 +13,8 @@ public final class WorkerEndpoints {
 
     /** Starts them anew, which their tasks survive: a worker knows the nodes it was started with. */
     public static void follow(Installation installation, Supervisor supervisor, Progress progress) {
-        List<Member> running = supervisor.running(installation.workerMembers());
-        for (Member worker : running) {
+        List<LocalProcess> running = supervisor.running(installation.workerMembers());
+        for (LocalProcess worker : running) {
             stop(supervisor, worker);
             supervisor.start(worker);
         }
@@ -24,7 +24,7 @@ public final class WorkerEndpoints {
     }
 
     /** Stops a worker if it runs; its tasks go on. */
-    static void stop(Supervisor supervisor, Member worker) {
+    static void stop(Supervisor supervisor, LocalProcess worker) {
         ProcessId process = supervisor.find(worker);
         if (process != null) {
             process.terminate();

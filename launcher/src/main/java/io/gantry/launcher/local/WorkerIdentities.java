@@ -44,8 +44,8 @@ final class WorkerIdentities {
      *
      * @return the workers that should run: all but the revoked ones
      */
-    List<Member> provide() {
-        List<Member> workers = session.installation().workerMembers();
+    List<LocalProcess> provide() {
+        List<LocalProcess> workers = session.installation().workerMembers();
         if (workers.isEmpty()) {
             return workers;
         }
@@ -54,8 +54,8 @@ final class WorkerIdentities {
             return workers;
         }
         List<WorkerKeys.Key> known = new WorkerKeys(session.api()).list();
-        var valid = new ArrayList<Member>();
-        for (Member worker : workers) {
+        var valid = new ArrayList<LocalProcess>();
+        for (LocalProcess worker : workers) {
             if (provide(worker, known)) {
                 valid.add(worker);
             }
@@ -63,7 +63,7 @@ final class WorkerIdentities {
         return valid;
     }
 
-    boolean isRevoked(Member worker) {
+    boolean isRevoked(LocalProcess worker) {
         Credentials own = Credentials.read(layout.workerCredentials(worker));
         return own != null
                 && new WorkerKeys(session.api())
@@ -79,7 +79,7 @@ final class WorkerIdentities {
     /** Null while the leader has yet to raise the feature level. */
     private @Nullable Support supportsKeys() {
         Support support = null;
-        for (Member node : session.installation().controlPlane()) {
+        for (LocalProcess node : session.installation().controlPlane()) {
             NodeStatus status = session.pages().status(node);
             if (status != null && Objects.requireNonNullElse(status.knownLevel(), 0) < LEVEL) {
                 return Support.NO;
@@ -91,7 +91,7 @@ final class WorkerIdentities {
         return support;
     }
 
-    private boolean provide(Member worker, List<WorkerKeys.Key> known) {
+    private boolean provide(LocalProcess worker, List<WorkerKeys.Key> known) {
         Settings settings = Settings.of(layout.config(worker), Map.of());
         Path own = layout.workerCredentials(worker);
         Path used = settings.path("CREDENTIALS_FILE", own);
@@ -130,7 +130,7 @@ final class WorkerIdentities {
         }
     }
 
-    private String create(Member worker, Settings settings) {
+    private String create(LocalProcess worker, Settings settings) {
         String cluster = settings.text("CLUSTER", Installation.CLUSTER);
         Remote remote = session.remote().in(settings.text("REGION", session.region()));
         String instance =

@@ -2,7 +2,7 @@ package io.gantry.launcher.options;
 
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Installation.EngineKind;
+import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.sample.SampleImage;
@@ -74,19 +74,19 @@ public final class ShapeOptions {
         return present;
     }
 
-    private EngineKind chosenEngine(boolean withSample) {
+    private ContainerEngineKind chosenEngine(boolean withSample) {
         return switch (engine.toLowerCase(Locale.ROOT)) {
-            case "docker" -> EngineKind.DOCKER;
-            case "process" -> EngineKind.PROCESS;
+            case "docker" -> ContainerEngineKind.DOCKER;
+            case "process" -> ContainerEngineKind.PROCESS;
             case "auto" -> {
                 if (!ContainerEngine.answers()) {
-                    yield EngineKind.PROCESS;
+                    yield ContainerEngineKind.PROCESS;
                 }
                 if (withSample && SampleImage.busybox() == null) {
                     System.err.println(SampleImage.NO_BUSYBOX + " Processes will do for now.");
-                    yield EngineKind.PROCESS;
+                    yield ContainerEngineKind.PROCESS;
                 }
-                yield EngineKind.DOCKER;
+                yield ContainerEngineKind.DOCKER;
             }
             default -> throw new Failure("--engine must be docker, process or auto.");
         };

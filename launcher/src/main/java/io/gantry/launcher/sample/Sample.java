@@ -6,7 +6,7 @@ import io.gantry.launcher.local.ClusterTables;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Installation;
-import io.gantry.launcher.local.Installation.EngineKind;
+import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
@@ -89,7 +89,7 @@ public final class Sample {
                 .cpu(64)
                 .memory(64)
                 .portMappings(port);
-        if (session.installation().engine() == EngineKind.DOCKER) {
+        if (session.installation().engine() == ContainerEngineKind.DOCKER) {
             buildImage();
             return container.image(SampleImage.NAME).build();
         }

@@ -2,8 +2,8 @@ package io.gantry.launcher.task;
 
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.LogFile;
-import io.gantry.launcher.local.Member;
 import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
@@ -100,13 +100,13 @@ public final class LogsCommand implements Callable<Integer> {
     private int ofMembers() {
         Layout layout = remote.layout();
         Installation installation = Installation.open(layout);
-        List<Member> members = names.isEmpty()
+        List<LocalProcess> members = names.isEmpty()
                 ? installation.members()
                 : names.stream().map(installation::member).toList();
         int count = lines == null ? LINES_OF_A_PROCESS : lines;
-        Map<Member, LogFile> files = new LinkedHashMap<>();
+        Map<LocalProcess, LogFile> files = new LinkedHashMap<>();
         members.forEach(member -> files.put(member, LogFile.fromEnd(layout.log(member))));
-        for (Member member : members) {
+        for (LocalProcess member : members) {
             print(member, members, LogFile.lastLines(layout.log(member), count));
         }
         while (follow) {
@@ -116,7 +116,7 @@ public final class LogsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void print(Member member, List<Member> all, List<String> lines) {
+    private void print(LocalProcess member, List<LocalProcess> all, List<String> lines) {
         String prefix = all.size() == 1 ? "" : member.name() + "  ";
         for (String line : lines) {
             if (!json.print(() -> Map.of("process", member.name(), "message", line))) {

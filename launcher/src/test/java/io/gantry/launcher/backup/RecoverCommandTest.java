@@ -7,7 +7,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,9 +28,9 @@ final class RecoverCommandTest {
     @Test
     void theSettingsOfALocalNodeAreRead() throws IOException {
         var layout = new Layout(home);
-        var installation = new Installation(layout, 8700, 3, 0, Installation.EngineKind.PROCESS);
+        var installation = new Installation(layout, 8700, 3, 0, Installation.ContainerEngineKind.PROCESS);
         installation.save();
-        Member node = installation.member("n2");
+        LocalProcess node = installation.member("n2");
         Files.writeString(layout.config(node), "log-level: debug\n", StandardOpenOption.APPEND);
 
         assertThat(NodeSettings.read(Settings.of(layout.config(node), Map.of())).dataDirectory())

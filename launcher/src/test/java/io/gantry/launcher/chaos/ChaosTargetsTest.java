@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.Member;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.Failure;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import picocli.CommandLine.TypeConversionException;
 
 final class ChaosTargetsTest {
     private final ChaosTargets targets = new ChaosTargets(
-            new Installation(new Layout(Path.of("/nowhere")), 9_640, 3, 2, Installation.EngineKind.PROCESS),
+            new Installation(new Layout(Path.of("/nowhere")), 9_640, 3, 2, Installation.ContainerEngineKind.PROCESS),
             new SplittableRandom(1));
 
     @Test
@@ -59,7 +59,7 @@ final class ChaosTargetsTest {
         assertThatThrownBy(() -> span.convert("soon")).isInstanceOf(TypeConversionException.class);
     }
 
-    private static List<String> names(List<Member> members) {
-        return members.stream().map(Member::name).toList();
+    private static List<String> names(List<LocalProcess> members) {
+        return members.stream().map(LocalProcess::name).toList();
     }
 }

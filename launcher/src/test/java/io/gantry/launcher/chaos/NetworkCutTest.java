@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gantry.launcher.chaos.Sockets.Pair;
-import io.gantry.launcher.local.Member;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Tool;
 import java.io.IOException;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 @Tag("not-quick")
 final class NetworkCutTest {
-    private static final Member N1 = new Member("n1", Kind.CONTROL_PLANE, 9_640);
-    private static final Member N2 = new Member("n2", Kind.CONTROL_PLANE, 9_650);
-    private static final Member W1 = new Member("w1", Kind.WORKER, 9_670);
+    private static final LocalProcess N1 = new LocalProcess("n1", Kind.CONTROL_PLANE, 9_640);
+    private static final LocalProcess N2 = new LocalProcess("n2", Kind.CONTROL_PLANE, 9_650);
+    private static final LocalProcess W1 = new LocalProcess("w1", Kind.WORKER, 9_670);
 
     @Test
     void eachSideLosesWhatTheOtherSends() {

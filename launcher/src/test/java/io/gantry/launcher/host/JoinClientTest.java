@@ -16,7 +16,7 @@ import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;
-import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.LocalProcess.Kind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -29,7 +29,7 @@ class InstallationTest {
     void describe() {
         var layout = new Layout(home);
         layout.create();
-        installation = new Installation(layout, 8700, 1, 1, Installation.EngineKind.PROCESS);
+        installation = new Installation(layout, 8700, 1, 1, Installation.ContainerEngineKind.PROCESS);
         worker = home.resolve("conf/w1.yaml");
         node = home.resolve("conf/n1.yaml");
     }

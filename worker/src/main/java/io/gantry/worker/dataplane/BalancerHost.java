@@ -6,7 +6,7 @@ import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerNode;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import io.gantry.worker.fence.BootTime;
@@ -236,17 +236,17 @@ public final class BalancerHost implements AutoCloseable {
             return;
         }
         Status status = DataPlaneFiles.read(file, Status.class);
-        var all = new ArrayList<NodeReport>();
+        var all = new ArrayList<BalancerNodeReport>();
         for (BalancerNode node : balancerNodes) {
             String error = wiringErrors.get(node.id());
             if (error != null) {
-                all.add(new NodeReport(node.id(), error, List.of()));
+                all.add(new BalancerNodeReport(node.id(), error, List.of()));
             } else if (status != null) {
                 status.nodes().stream()
                         .filter(each -> each.id().equals(node.id()))
                         .forEach(all::add);
             } else if (exited) {
-                all.add(new NodeReport(
+                all.add(new BalancerNodeReport(
                         node.id(), "the data plane exited and is restarting; see " + files().log(), List.of()));
             }
         }

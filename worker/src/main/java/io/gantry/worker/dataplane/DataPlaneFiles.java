@@ -2,7 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.disk.PrivateDirectory;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.worker.network.WiredBalancerNode;
 import io.gantry.worker.network.WiredNameServer;
 import java.io.IOException;
@@ -59,7 +59,7 @@ record DataPlaneFiles(Path directory) {
      *
      * @param failingTasks those whose Service Connect proxy does not work; 0.2.0 names none
      */
-    record Status(List<NodeReport> nodes, List<String> failingTasks) {
+    record Status(List<BalancerNodeReport> nodes, List<String> failingTasks) {
         static final Status NONE = new Status(List.of(), List.of());
 
         Status {
@@ -75,7 +75,7 @@ record DataPlaneFiles(Path directory) {
         }
 
         private Stream<String> healthyNodes() {
-            return nodes.stream().filter(node -> node.error() == null).map(NodeReport::id);
+            return nodes.stream().filter(node -> node.error() == null).map(BalancerNodeReport::id);
         }
     }
 

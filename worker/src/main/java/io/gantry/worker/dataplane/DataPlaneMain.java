@@ -1,7 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.DirectoryLock;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
@@ -170,10 +170,10 @@ public final class DataPlaneMain {
         }
     }
 
-    private NodeReport report(ServedBalancerNode node) {
-        NodeReport report = node.report();
+    private BalancerNodeReport report(ServedBalancerNode node) {
+        BalancerNodeReport report = node.report();
         return report.error() == null && node.wired().device() != null
-                ? new NodeReport(report.id(), keepalived.error(), report.targets())
+                ? new BalancerNodeReport(report.id(), keepalived.error(), report.targets())
                 : report;
     }
 

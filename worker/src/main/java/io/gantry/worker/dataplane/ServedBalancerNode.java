@@ -2,7 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.BalancerServer;
@@ -99,8 +99,8 @@ final class ServedBalancerNode implements AutoCloseable {
                 : running.server().takeTraffic(wired.node().id());
     }
 
-    NodeReport report() {
-        return new NodeReport(wired.node().id(), error, targets);
+    BalancerNodeReport report() {
+        return new BalancerNodeReport(wired.node().id(), error, targets);
     }
 
     void reconcile(WiredBalancerNode desired, long sequence, Role role) throws IOException {

@@ -2,7 +2,7 @@ package io.gantry.worker.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import java.io.IOException;
@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplacementReadinessTest {
     private static final String UNTIL_STOPPED =
             "echo $$ >\"$2/lock\"; echo; while [ -e \"$2/desired.json\" ]; do sleep 0.05; done";
-    private static final NodeReport HEALTHY = new NodeReport("a", null, List.of());
-    private static final NodeReport FAILED = new NodeReport("a", "not redirected", List.of());
-    private static final NodeReport FAILED_IN_BOTH = new NodeReport("b", "port in use", List.of());
+    private static final BalancerNodeReport HEALTHY = new BalancerNodeReport("a", null, List.of());
+    private static final BalancerNodeReport FAILED = new BalancerNodeReport("a", "not redirected", List.of());
+    private static final BalancerNodeReport FAILED_IN_BOTH = new BalancerNodeReport("b", "port in use", List.of());
     private static final Instant LONG_AGO = Instant.parse("2020-01-01T00:00:00Z");
 
     private final List<Process> shells = new ArrayList<>();
@@ -57,7 +57,7 @@ final class ReplacementReadinessTest {
         assertThat(shell.inputReader().readLine()).isEmpty();
     }
 
-    private static void report(DataPlaneProcess process, NodeReport... nodes) throws IOException {
+    private static void report(DataPlaneProcess process, BalancerNodeReport... nodes) throws IOException {
         DataPlaneFiles.write(process.files().status(), new Status(List.of(nodes), List.of()));
     }
 

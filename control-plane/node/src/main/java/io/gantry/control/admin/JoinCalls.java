@@ -159,7 +159,7 @@ public record JoinCalls(
 
     /** The API addresses of all members. */
     public List<String> nodeAddresses() {
-        return membership.peers().stream().map(MemberCalls::address).toList();
+        return membership.peers().stream().map(RaftMemberCalls::address).toList();
     }
 
     /** Creates the token with which a machine of an Auto Scaling group joins. */
@@ -223,7 +223,7 @@ public record JoinCalls(
     private ObjectNode withNodes() {
         ObjectNode reply = JsonNodeFactory.instance.objectNode();
         ObjectNode nodes = reply.putObject("nodes");
-        membership.peers().forEach(peer -> nodes.put(peer.id(), MemberCalls.address(peer)));
+        membership.peers().forEach(peer -> nodes.put(peer.id(), RaftMemberCalls.address(peer)));
         return reply;
     }
 

@@ -49,7 +49,7 @@ public final class StatusEndpoints {
                 this::status,
                 "/discovery/nodes",
                 () -> json(raft.membership().peers().stream()
-                        .map(peer -> ScrapeTargets.node(peer.id(), MemberCalls.address(peer)))
+                        .map(peer -> ScrapeTargets.node(peer.id(), RaftMemberCalls.address(peer)))
                         .toList()),
                 "/discovery/workers",
                 () -> json(ScrapeTargets.workers(raft.state(), audience)),
@@ -107,7 +107,7 @@ public final class StatusEndpoints {
         page.put("lastIndex", stats.lastIndex());
         page.put("group", raft.membership().groupId());
         var list = page.putArray("members");
-        members.forEach(peer -> list.add(peer.id() + '=' + MemberCalls.address(peer)));
+        members.forEach(peer -> list.add(peer.id() + '=' + RaftMemberCalls.address(peer)));
         page.put(
                 "workers",
                 state.everywhere()

@@ -34,7 +34,7 @@ public final class BlobPeers {
 
     public List<ReplicatedBlobStore.Peer> others() {
         return calls.others().stream()
-                .<ReplicatedBlobStore.Peer>map(Member::new)
+                .<ReplicatedBlobStore.Peer>map(RemoteStore::new)
                 .toList();
     }
 
@@ -62,17 +62,17 @@ public final class BlobPeers {
                 .findFirst()
                 .orElseThrow(() -> OperatorRefused.invalid("The node is not a member."));
         try {
-            local.put(id, new Member(source).fetch(id));
+            local.put(id, new RemoteStore(source).fetch(id));
             return _ -> {};
         } catch (IOException failed) {
             throw OperatorRefused.unavailable("The blob was not copied: " + failed.getMessage());
         }
     }
 
-    private final class Member implements ReplicatedBlobStore.Peer {
+    private final class RemoteStore implements ReplicatedBlobStore.Peer {
         private final Peer peer;
 
-        Member(Peer peer) {
+        RemoteStore(Peer peer) {
             this.peer = peer;
         }
 

@@ -1,7 +1,7 @@
 package io.gantry.control.security;
 
-import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.admin.Peer;
+import io.gantry.control.admin.RaftMemberCalls;
 import io.gantry.control.admin.TlsReport;
 import io.gantry.control.admin.TlsStep;
 import io.gantry.control.config.ControlPlaneConfig;
@@ -30,10 +30,10 @@ public final class TlsCalls {
     private static final int MIN_LEVEL = 2;
 
     private final Replica replica;
-    private final MemberCalls membership;
+    private final RaftMemberCalls membership;
     private final TlsPeers peers;
 
-    private TlsCalls(Replica replica, MemberCalls membership, TlsPeers peers) {
+    private TlsCalls(Replica replica, RaftMemberCalls membership, TlsPeers peers) {
         this.replica = replica;
         this.membership = membership;
         this.peers = peers;
@@ -42,7 +42,7 @@ public final class TlsCalls {
     public static Map<String, OperatorCall> byName(
             ControlPlaneConfig config,
             Replica replica,
-            MemberCalls membership,
+            RaftMemberCalls membership,
             ApiSecurity security,
             PeerCalls peerCalls) {
         var peers = new TlsPeers(config, security, peerCalls);

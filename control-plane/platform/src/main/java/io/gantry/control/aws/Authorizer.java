@@ -167,12 +167,12 @@ public final class Authorizer {
     /**
      * Why a controller may not do some work, from the leader's state; null if it may.
      *
-     * @param configuredBy as {@link Launchers#encode} gives it
+     * @param configuredBy as {@link LaunchingPrincipals#encode} gives it
      */
     public @Nullable String denialOf(AccountRegion region, @Nullable String configuredBy, Delegation work) {
         Identity identity = configuredBy == null
                 ? new Identity("", region.region(), "", null, KeyOwner.root(region.account()))
-                : Launchers.decode(configuredBy, region.region());
+                : LaunchingPrincipals.decode(configuredBy, region.region());
         Denial denial = evaluateDelegated(replica.state(), internal(identity), work);
         return denial == null ? null : denial.message();
     }

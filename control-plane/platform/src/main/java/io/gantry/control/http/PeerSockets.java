@@ -24,7 +24,7 @@ public final class PeerSockets {
 
     public PeerSockets(Vertx vertx, WebSocketClientOptions options, NodeTls tls) {
         this.tls = tls;
-        options.setSslEngineOptions(new PeerEngines());
+        options.setSslEngineOptions(new PeerSslEngines());
         sockets = vertx.createWebSocketClient(options);
     }
 
@@ -37,9 +37,9 @@ public final class PeerSockets {
     }
 
     /** Vert.x has no option for the server name, or for a certificate that renews itself. */
-    private final class PeerEngines extends JdkSSLEngineOptions {
+    private final class PeerSslEngines extends JdkSSLEngineOptions {
         @Override
-        public PeerEngines copy() {
+        public PeerSslEngines copy() {
             return this;
         }
 

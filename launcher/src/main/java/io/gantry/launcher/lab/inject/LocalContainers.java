@@ -25,7 +25,7 @@ final class LocalContainers {
         if (!Tool.isRoot()) {
             throw new Failure("This fault needs root, to enter the tasks.");
         }
-        if (session.installation().engine() != Installation.EngineKind.DOCKER) {
+        if (session.installation().engine() != Installation.ContainerEngineKind.DOCKER) {
             throw new Failure("This fault needs tasks in containers; these workers run plain processes.");
         }
     }

@@ -123,8 +123,8 @@ class FastFailoverTest {
         return heir == null ? null : heir.toString();
     }
 
-    private static Members members(String ids) {
-        return new Members(
+    private static RaftMembers members(String ids) {
+        return new RaftMembers(
                 3,
                 Stream.of(ids.split(" "))
                         .map(id -> RaftPeer.newBuilder()

@@ -135,7 +135,7 @@ final class FastFailover {
     }
 
     /** Who shall stand for election; null if the leader may still be there for a majority. */
-    static @Nullable RaftPeerId heir(Members members, Map<RaftPeerId, PeerStatus> answers) {
+    static @Nullable RaftPeerId heir(RaftMembers members, Map<RaftPeerId, PeerStatus> answers) {
         var bereft = new HashMap<>(answers);
         bereft.values().removeIf(standing -> !standing.deserted());
         if (!members.isMajority(bereft.keySet())) {

@@ -55,12 +55,12 @@ public final class Group {
     }
 
     /** Who is in the group at this moment, as this node's log says. */
-    Members members() {
-        return Members.of(division.getRaftConf());
+    RaftMembers members() {
+        return RaftMembers.of(division.getRaftConf());
     }
 
     /** Changes the members, if they are still {@code before}. Done by the leader alone. */
-    CompletableFuture<RaftClientReply> configure(Members before, List<RaftPeer> after) {
+    CompletableFuture<RaftClientReply> configure(RaftMembers before, List<RaftPeer> after) {
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(before.current())
@@ -84,7 +84,7 @@ public final class Group {
     Map<String, Long> lag() {
         long committed = division.getRaftLog().getLastCommittedIndex();
         var lag = new HashMap<String, Long>();
-        Members members = members();
+        RaftMembers members = members();
         for (CommitInfoProto info : division.getCommitInfos()) {
             RaftPeerId peer = RaftPeerId.valueOf(info.getServer().getId());
             if (!peer.equals(self()) && members.contains(peer)) {

@@ -106,8 +106,8 @@ public final class LeadershipTransfer {
         return members.stream()
                 .filter(peer -> peer.getId().toString().equals(id))
                 .findFirst()
-                .orElseThrow(() ->
-                        new MembershipRefused("%s is no member; those are %s".formatted(id, Members.names(members))));
+                .orElseThrow(() -> new MembershipRefused(
+                        "%s is no member; those are %s".formatted(id, RaftMembers.names(members))));
     }
 
     /**

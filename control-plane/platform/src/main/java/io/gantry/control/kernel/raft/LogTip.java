@@ -38,7 +38,7 @@ public record LogTip(long term, long command, long changed, int members) {
         RaftLog log = division.getRaftLog();
         TermIndex last = log.getLastEntryTermIndex();
         // Read after the end of the log: whoever has an entry has what made its quorum.
-        Members members = Members.of(division.getRaftConf());
+        RaftMembers members = RaftMembers.of(division.getRaftConf());
         if (last == null || last.getIndex() <= applied.getIndex()) {
             long term = last == null ? applied.getTerm() : last.getTerm();
             return of(Math.max(term, applied.getTerm()), applied.getIndex(), members);
@@ -58,7 +58,7 @@ public record LogTip(long term, long command, long changed, int members) {
         return of(last.getTerm(), known, members);
     }
 
-    private static LogTip of(long term, long command, Members members) {
+    private static LogTip of(long term, long command, RaftMembers members) {
         return new LogTip(term, command, members.index(), members.fingerprint());
     }
 

@@ -120,7 +120,7 @@ public final class Membership {
      */
     public void add(RaftConfig.Peer newcomer) {
         checkLeading();
-        Members before = group.members();
+        RaftMembers before = group.members();
         List<RaftPeer> after = rules(before).with(Group.peer(newcomer));
         begin("add " + newcomer.id(), newcomer, before, after);
     }
@@ -134,7 +134,7 @@ public final class Membership {
      */
     public @Nullable String remove(String id) {
         checkLeading();
-        Members before = group.members();
+        RaftMembers before = group.members();
         List<RaftPeer> after = rules(before).without(id);
         String successor = stepAside(id, after);
         if (successor == null) {
@@ -152,7 +152,7 @@ public final class Membership {
      */
     public @Nullable String replace(String id, RaftConfig.Peer newcomer) {
         checkLeading();
-        Members before = group.members();
+        RaftMembers before = group.members();
         List<RaftPeer> after = rules(before).replacing(id, Group.peer(newcomer));
         String what = "replace %s by %s".formatted(id, newcomer.id());
         if (before.current().size() < 3) {
@@ -181,8 +181,8 @@ public final class Membership {
         }
     }
 
-    private MemberRules rules(Members members) {
-        return new MemberRules(members, rollCall.majorityIncludingSlow());
+    private RaftMemberRules rules(RaftMembers members) {
+        return new RaftMemberRules(members, rollCall.majorityIncludingSlow());
     }
 
     /** The new leader if this node is the one to go. */
@@ -197,7 +197,7 @@ public final class Membership {
         return successor;
     }
 
-    private void begin(String what, RaftConfig.@Nullable Peer newcomer, Members before, List<RaftPeer> after) {
+    private void begin(String what, RaftConfig.@Nullable Peer newcomer, RaftMembers before, List<RaftPeer> after) {
         var running = new Change(what, newcomer, Progress.RUNNING, "");
         Change known = latest.get();
         if ((known != null && known.progress() == Progress.RUNNING) || !latest.compareAndSet(known, running)) {
@@ -205,8 +205,8 @@ public final class Membership {
         }
         log.atInfo()
                 .addKeyValue("change", what)
-                .addKeyValue("before", Members.names(before.current()))
-                .addKeyValue("after", Members.names(after))
+                .addKeyValue("before", RaftMembers.names(before.current()))
+                .addKeyValue("after", RaftMembers.names(after))
                 .log("members change");
         var _ = group.configure(before, after)
                 .whenComplete((reply, failure) -> latest.set(ended(running, reply, failure)));

@@ -52,7 +52,7 @@ record PeerStatus(
         DivisionInfo info = division.getInfo();
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         TermIndex end = last == null || last.getIndex() < applied.getIndex() ? applied : last;
-        Members members = Members.of(division.getRaftConf());
+        RaftMembers members = RaftMembers.of(division.getRaftConf());
         return new PeerStatus(
                 info.getCurrentRole().name(),
                 info.getCurrentTerm(),

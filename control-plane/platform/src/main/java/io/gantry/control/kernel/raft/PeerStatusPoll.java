@@ -103,7 +103,7 @@ final class PeerStatusPoll {
     }
 
     private Set<RaftPeerId> requireMajority(Set<RaftPeerId> up) {
-        Members members = group.members();
+        RaftMembers members = group.members();
         if (!members.isMajority(up)) {
             throw LogUnavailable.noQuorum("%d of %d nodes answered"
                     .formatted(up.size(), members.current().size()));

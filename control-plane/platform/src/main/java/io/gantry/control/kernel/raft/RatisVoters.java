@@ -13,7 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 record RatisVoters(Group group, PeerLink link, Supplier<LogTip> ownTip) implements Voters {
 
-    private record MemberRoll(Members members) implements Roll {
+    private record MemberRoll(RaftMembers members) implements Roll {
 
         @Override
         public List<String> ids() {

@@ -56,7 +56,7 @@ public final class Recovery implements AutoCloseable {
     private RaftGroupId group = Group.FOUNDED;
     private TermIndex last = TermIndex.INITIAL_VALUE;
     private long term;
-    private @Nullable Members members;
+    private @Nullable RaftMembers members;
 
     private Recovery(Path dataDirectory, DataDirectory lock) {
         this.dataDirectory = dataDirectory;
@@ -133,7 +133,7 @@ public final class Recovery implements AutoCloseable {
             machine.load(storage);
             last = machine.getLastAppliedTermIndex();
             var remembered = storage.readRaftConfiguration();
-            members = remembered == null ? null : Members.of(remembered);
+            members = remembered == null ? null : RaftMembers.of(remembered);
             for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
                 LogSegment.readSegmentFile(
                         segment.getPath().toFile(),
@@ -159,7 +159,7 @@ public final class Recovery implements AutoCloseable {
                     "entries from %d to %d are missing".formatted(last.getIndex() + 1, entry.getIndex() - 1));
         }
         if (entry.hasConfigurationEntry()) {
-            members = Members.of(LogProtoUtils.toRaftConfiguration(entry));
+            members = RaftMembers.of(LogProtoUtils.toRaftConfiguration(entry));
         } else if (entry.hasStateMachineLogEntry()) {
             var _ = machine.applyTransaction(TransactionContext.newBuilder()
                     .setStateMachine(machine)

@@ -54,7 +54,7 @@ final class Removal {
      * @param alive whether Ratis still takes part; it ends by itself when it is told to
      */
     void check(boolean alive) {
-        Members members = group.members();
+        RaftMembers members = group.members();
         RaftServer.Division division = group.division();
         boolean committed = members.isStable()
                 && !members.current().isEmpty()
@@ -64,7 +64,7 @@ final class Removal {
             becameMember();
         }
         if (committed && !contained && member) {
-            wasRemoved(Members.names(members.current()));
+            wasRemoved(RaftMembers.names(members.current()));
             return;
         }
         if (alive && group.leader() != null) {

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
@@ -26,7 +26,7 @@ final class BalancerNodeReports {
 
     private final WorkerId worker;
     private final SessionContext context;
-    private @Nullable List<NodeReport> pending;
+    private @Nullable List<BalancerNodeReport> pending;
     private boolean busy;
     private boolean closed;
 
@@ -35,7 +35,7 @@ final class BalancerNodeReports {
         this.context = context;
     }
 
-    void received(List<NodeReport> reports) {
+    void received(List<BalancerNodeReport> reports) {
         pending = reports;
         if (!busy) {
             store();
@@ -48,7 +48,7 @@ final class BalancerNodeReports {
 
     /** Catches up first, as differences to a stale state would leave old results in place. */
     private void store() {
-        List<NodeReport> reports = pending;
+        List<BalancerNodeReport> reports = pending;
         pending = null;
         busy = reports != null && !closed;
         if (reports != null && !closed) {
@@ -58,7 +58,7 @@ final class BalancerNodeReports {
         }
     }
 
-    private void submit(List<NodeReport> reports, boolean caughtUp) {
+    private void submit(List<BalancerNodeReport> reports, boolean caughtUp) {
         if (!caughtUp || closed) {
             retry(reports);
             return;
@@ -72,13 +72,13 @@ final class BalancerNodeReports {
                         (_, failure) -> context.timers().run(failure == null ? this::store : () -> retry(reports)));
     }
 
-    private void retry(List<NodeReport> reports) {
+    private void retry(List<BalancerNodeReport> reports) {
         pending = pending == null ? reports : pending;
         context.timers().after(RETRY, this::store);
     }
 
     /** Ignores reports about balancer nodes of other workers. */
-    private Stream<Command> commands(State root, Placement placement, List<NodeReport> reports) {
+    private Stream<Command> commands(State root, Placement placement, List<BalancerNodeReport> reports) {
         Placement.Node balancerNode = placement.nodeOn(worker);
         if (balancerNode == null) {
             return Stream.empty();
@@ -91,7 +91,7 @@ final class BalancerNodeReports {
                 .map(command -> new Command.Within(placement.region(), command));
     }
 
-    private static @Nullable Command difference(@Nullable NodeStatus stored, NodeReport report) {
+    private static @Nullable Command difference(@Nullable NodeStatus stored, BalancerNodeReport report) {
         Map<String, TargetReport> known = stored == null ? Map.of() : stored.targets();
         List<TargetReport> changed = report.targets().stream()
                 .filter(target -> !target.equals(known.get(target.key())))

@@ -5,7 +5,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.policy.Permission;
@@ -94,7 +94,7 @@ public final class TaskPrincipals implements PrincipalSource {
         if (launchedBy == null) {
             return principal;
         }
-        Identity launchingPrincipal = Launchers.decode(launchedBy, taskArn.region());
+        Identity launchingPrincipal = LaunchingPrincipals.decode(launchedBy, taskArn.region());
         AssumedRole role = launchingPrincipal.role();
         Principal limit =
                 (role != null && role.session() == null ? this : iamPrincipals).findPrincipal(root, launchingPrincipal);

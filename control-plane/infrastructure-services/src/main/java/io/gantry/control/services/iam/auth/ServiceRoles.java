@@ -5,7 +5,7 @@ import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
 import io.gantry.common.wire.RoleSession;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
@@ -40,7 +40,7 @@ public final class ServiceRoles {
      * resource, as for a task's execution role.
      *
      * @param sourceArn the resource
-     * @param configuredBy as {@link Launchers#encode} gives it
+     * @param configuredBy as {@link LaunchingPrincipals#encode} gives it
      * @throws AwsServiceException if the role does not trust the service
      */
     public Identity of(
@@ -55,7 +55,7 @@ public final class ServiceRoles {
             if (configuredBy == null) {
                 return ofAccount(region);
             }
-            Identity user = Launchers.decode(configuredBy, region.region());
+            Identity user = LaunchingPrincipals.decode(configuredBy, region.region());
             return new Identity(service, region.region(), "", user.role(), user.owner());
         }
         String arn = role.model().arn(account);

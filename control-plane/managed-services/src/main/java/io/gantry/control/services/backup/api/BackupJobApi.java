@@ -8,7 +8,7 @@ import static io.gantry.control.services.backup.api.BackupResources.VAULT;
 import static io.gantry.control.services.backup.core.AwsBackupState.BACKUP_JOBS;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
@@ -78,7 +78,7 @@ public record BackupJobApi(ResourceDrivers drivers) {
                 .build();
         var row = new BackupJobRow(
                 job,
-                Launchers.encode(context.caller().identity()),
+                LaunchingPrincipals.encode(context.caller().identity()),
                 Objects.requireNonNullElse(
                         request.completeWindowMinutes(), BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES),
                 TAGS.validate(request, "RecoveryPointTags"),

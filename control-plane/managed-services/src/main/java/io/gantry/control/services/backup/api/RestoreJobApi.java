@@ -8,7 +8,7 @@ import static io.gantry.control.services.backup.api.BackupResources.onPoint;
 import static io.gantry.control.services.backup.core.AwsBackupState.RECOVERY_POINTS;
 import static io.gantry.control.services.backup.core.AwsBackupState.RESTORE_JOBS;
 
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
@@ -78,7 +78,7 @@ public record RestoreJobApi(ResourceDrivers drivers) {
                 .build();
         var row = new RestoreJobRow(
                 job,
-                Launchers.encode(context.caller().identity()),
+                LaunchingPrincipals.encode(context.caller().identity()),
                 metadata,
                 Boolean.TRUE.equals(request.copySourceTagsToRestoredResource()) ? source.tags() : Map.of());
         boolean repeated = context.resources(RESTORE_JOBS).find(id) != null || context.earlierReply() != null;

@@ -7,7 +7,7 @@ import static io.gantry.control.services.backup.core.AwsBackupState.PLANS;
 import static io.gantry.control.services.backup.core.AwsBackupState.SELECTIONS;
 
 import io.gantry.common.model.Arn;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
@@ -61,7 +61,8 @@ public final class SelectionApi {
         Resource<SelectionRow> row = Resource.of(
                         planId + '/' + id,
                         new SelectionRow(
-                                selection, Launchers.encode(context.caller().identity())))
+                                selection,
+                                LaunchingPrincipals.encode(context.caller().identity())))
                 .withReferences(List.of(PLANS.reference(planId)));
         return ModelCopy.into(
                         CreateBackupSelectionResponse.builder(),

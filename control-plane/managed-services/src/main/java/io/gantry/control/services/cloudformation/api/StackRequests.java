@@ -5,7 +5,7 @@ import static io.gantry.control.services.cloudformation.api.StackResources.STACK
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ErrorType;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
@@ -128,7 +128,7 @@ final class StackRequests {
                 context.node().ids().uuid().toString(),
                 text(request, "ClientRequestToken"),
                 parent == null
-                        ? Launchers.encode(context.caller().identity())
+                        ? LaunchingPrincipals.encode(context.caller().identity())
                         : parent.operation().principal(),
                 role,
                 disabled ? FailureMode.DO_NOTHING : failureMode(onFailure),

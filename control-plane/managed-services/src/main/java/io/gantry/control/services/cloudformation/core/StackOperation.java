@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a stack's latest operation.
  *
- * @param principal the caller, as {@code Launchers} encodes it
+ * @param principal the caller, as {@code LaunchingPrincipals} encodes it
  * @param skipped the logical ids that a deletion retains or a rollback skips
  */
 public record StackOperation(

@@ -4,7 +4,7 @@ import static io.gantry.control.services.codedeploy.api.DeployRequests.require;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
@@ -59,7 +59,7 @@ record DeploymentStarts(HookTargets hooks) {
             AppRevisions.register(context.part("revision"), application, revision, null, true);
             reply = context.commit(new RecordLauncher(
                     plan.service(),
-                    Launchers.encode(context.caller().identity()),
+                    LaunchingPrincipals.encode(context.caller().identity()),
                     new DeployCommands.Start(group.id(), info, plan)));
         }
         return CreateDeploymentResponse.builder()

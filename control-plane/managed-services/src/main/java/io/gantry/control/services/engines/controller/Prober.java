@@ -7,9 +7,9 @@ import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.core.Member;
 import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.engines.core.Report;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.plan.DesiredState;
 import java.security.cert.CertificateEncodingException;
@@ -29,7 +29,7 @@ public record Prober(NodeContext node, TaskCommands commands, NodeTls tls) {
     private static final Duration TIMEOUT_WITH_STANDBY = Duration.ofSeconds(5);
 
     /** Never fails. */
-    CompletableFuture<Report> probe(AccountRegion region, ServerView view, Member member, Report last) {
+    CompletableFuture<Report> probe(AccountRegion region, ServerView view, ServerCopy member, Report last) {
         Task task = member.task();
         if (task == null || task.last() != Task.Status.RUNNING) {
             return CompletableFuture.completedFuture(Report.NONE);

@@ -28,16 +28,16 @@ public record ServerView(State state, ServerSpec spec) {
                 : new Server(Roles.FIRST, 0, "", spec.storage().snapshotId() != null, 0, Server.Status.NEW);
     }
 
-    public Member member(int number) {
-        return new Member(state, spec.id(), number);
+    public ServerCopy member(int number) {
+        return new ServerCopy(state, spec.id(), number);
     }
 
-    public Member primary() {
+    public ServerCopy primary() {
         return member(server().roles().primary());
     }
 
     /** Without a standby, a member that has nothing. */
-    public Member standby() {
+    public ServerCopy standby() {
         return member(server().roles().standby());
     }
 

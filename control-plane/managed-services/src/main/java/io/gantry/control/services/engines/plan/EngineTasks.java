@@ -4,7 +4,7 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Engine;
-import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import java.util.Map;
@@ -94,7 +94,7 @@ final class EngineTasks {
     }
 
     /** The task starts without the user's security groups, so that a change of them needs no new task. */
-    static CreateServiceRequest service(ServerView view, Member member) {
+    static CreateServiceRequest service(ServerView view, ServerCopy member) {
         Worker avoided = member.number() == view.server().roles().primary()
                 ? null
                 : view.primary().worker();

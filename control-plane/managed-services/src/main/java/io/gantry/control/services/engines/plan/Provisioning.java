@@ -24,7 +24,7 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
-import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.route53.core.ServiceName;
@@ -133,7 +133,7 @@ public final class Provisioning {
         allMembers().filter(member -> !members.contains(member.number())).forEach(this::retire);
     }
 
-    private Stream<Member> allMembers() {
+    private Stream<ServerCopy> allMembers() {
         return IntStream.rangeClosed(1, view.server().roles().lastMember()).mapToObj(view::member);
     }
 
@@ -158,7 +158,7 @@ public final class Provisioning {
                 Ec2Change.revisionOf(state), Command.Atomic.of(writes).steps(), List.of()));
     }
 
-    private void run(Member member, TaskDefinitionKey definition, LongSupplier deployment) {
+    private void run(ServerCopy member, TaskDefinitionKey definition, LongSupplier deployment) {
         Service service = member.service();
         EbsVolume volume = member.volume();
         int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
@@ -168,7 +168,7 @@ public final class Provisioning {
                     member.key(),
                     wanted,
                     count,
-                    MemberPlans.tags(member),
+                    ServerCopyPlans.tags(member),
                     definition,
                     deployment.getAsLong(),
                     null,
@@ -200,10 +200,10 @@ public final class Provisioning {
                     volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
         }
         secure(member);
-        commands.addAll(MemberPlans.tidy(member));
+        commands.addAll(ServerCopyPlans.tidy(member));
     }
 
-    private void secure(Member member) {
+    private void secure(ServerCopy member) {
         TaskInterface attached = member.networkInterface();
         if (attached != null && !attached.groups().equals(view.groups())) {
             commands.add(new PutResource(TaskInterfaces.withGroups(state, attached, view.groups())));
@@ -223,8 +223,8 @@ public final class Provisioning {
         }
     }
 
-    private void retire(Member member) {
-        commands.addAll(MemberPlans.retire(member));
+    private void retire(ServerCopy member) {
+        commands.addAll(ServerCopyPlans.retire(member));
     }
 
     private void delete(TaskDefinitionRow row) {

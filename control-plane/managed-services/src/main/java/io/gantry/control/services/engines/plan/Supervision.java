@@ -184,6 +184,6 @@ public final class Supervision {
                 ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
                 : null;
         EbsSnapshot from = snapshot == null ? null : snapshot.model();
-        return MemberPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), from);
+        return ServerCopyPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), from);
     }
 }

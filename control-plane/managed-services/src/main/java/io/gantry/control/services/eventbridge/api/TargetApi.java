@@ -6,7 +6,7 @@ import static io.gantry.control.services.eventbridge.api.RuleApi.RULE;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.FieldCipher;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
@@ -78,7 +78,7 @@ record TargetApi(TargetValidator validator) {
     }
 
     private SdkPojo put(RequestContext context, PutTargetsRequest request) {
-        String caller = Launchers.encode(context.caller().identity());
+        String caller = LaunchingPrincipals.encode(context.caller().identity());
         var added = new TreeMap<String, RuleTarget>();
         for (Target target : request.targets()) {
             VALIDATION.parsing("Parameter(s) of target " + target.id() + " not valid. ", () -> {

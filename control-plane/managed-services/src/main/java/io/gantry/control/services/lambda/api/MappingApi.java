@@ -119,8 +119,8 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
         var page = PAGING.page(
                 request,
                 MAPPING.list(context.scope())
-                        .filter(row -> (row.model().functionArn() + ':').startsWith(function)
-                                && (matchesSource(request, row))));
+                        .filter(row ->
+                                (row.model().functionArn() + ':').startsWith(function) && matchesSource(request, row)));
         return ListEventSourceMappingsResponse.builder()
                 .eventSourceMappings(page.map(Resource::model))
                 .nextMarker(page.nextToken())

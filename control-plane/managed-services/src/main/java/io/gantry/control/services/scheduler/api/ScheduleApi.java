@@ -6,7 +6,7 @@ import static io.gantry.control.services.scheduler.core.SchedulerState.SCHEDULES
 
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.FieldCipher;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
@@ -123,7 +123,7 @@ public record ScheduleApi(TargetValidator validator) {
             ScheduleRow changed = timing(spec).equals(timing(old.spec()))
                     ? new ScheduleRow(
                             spec,
-                            Launchers.encode(context.caller().identity()),
+                            LaunchingPrincipals.encode(context.caller().identity()),
                             old.nextMillis(),
                             old.delayMillis(),
                             null)
@@ -147,7 +147,7 @@ public record ScheduleApi(TargetValidator validator) {
 
     private static ScheduleRow started(RequestContext context, GetScheduleResponse spec) {
         NodeContext node = context.node();
-        return new ScheduleRow(spec, Launchers.encode(context.caller().identity()), 0, 0, null)
+        return new ScheduleRow(spec, LaunchingPrincipals.encode(context.caller().identity()), 0, 0, null)
                 .started(node.clock().nowMillis(), node.random().nextDouble());
     }
 

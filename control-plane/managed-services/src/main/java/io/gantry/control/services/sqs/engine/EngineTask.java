@@ -16,9 +16,9 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Engine;
-import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
-import io.gantry.control.services.engines.plan.MemberPlans;
+import io.gantry.control.services.engines.plan.ServerCopyPlans;
 import io.gantry.control.services.sqs.core.SqsState;
 import java.time.Duration;
 import java.util.List;
@@ -54,9 +54,9 @@ public final class EngineTask {
 
     private EngineTask() {}
 
-    public static Member member(State state) {
+    public static ServerCopy member(State state) {
         AccountRegion region = Check.present(state.realm(), "realm").home();
-        return new Member(state, FAMILY + '-' + region.account() + '-' + region.region(), 1);
+        return new ServerCopy(state, FAMILY + '-' + region.account() + '-' + region.region(), 1);
     }
 
     public static Controller controller(NodeContext node, EngineSettings settings) {
@@ -74,14 +74,14 @@ public final class EngineTask {
     }
 
     private static List<Command> plan(State state, EngineSettings settings, LongSupplier deployment) {
-        Member member = member(state);
+        ServerCopy member = member(state);
         ClusterState ecs = ClusterState.of(state);
         List<TaskDefinitionRow> definitions = ecs.revisionsOf(ManagedTasks.PREFIX + FAMILY).stream()
                 .filter(TaskDefinitionRow::active)
                 .toList();
         if (!SqsState.hasQueues(state)) {
             return member.service() != null || member.volume() != null
-                    ? MemberPlans.retire(member)
+                    ? ServerCopyPlans.retire(member)
                     : cleanUp(state, definitions);
         }
         if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
@@ -101,7 +101,7 @@ public final class EngineTask {
         TaskDefinitionKey key = definitions.getLast().key();
         Service service = member.service();
         if (service != null && service.primary().taskDefinition().equals(key)) {
-            return MemberPlans.tidy(member);
+            return ServerCopyPlans.tidy(member);
         }
         var spec = ManagedServices.spec(
                 ecs,
@@ -115,10 +115,10 @@ public final class EngineTask {
                     member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
         }
         if (member.volume() == null) {
-            return List.of(MemberPlans.createVolume(member, VOLUME_GIB, true, null));
+            return List.of(ServerCopyPlans.createVolume(member, VOLUME_GIB, true, null));
         }
         return List.of(new ServiceCommand.CreateService(
-                member.key(), spec, 1, MemberPlans.tags(member), key, deployment.getAsLong(), null, ""));
+                member.key(), spec, 1, ServerCopyPlans.tags(member), key, deployment.getAsLong(), null, ""));
     }
 
     private static List<Command> cleanUp(State state, List<TaskDefinitionRow> definitions) {

@@ -12,7 +12,7 @@ import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineReply;
 import io.gantry.control.services.engines.client.EngineSettings;
-import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.sqs.core.QueueRow;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +79,7 @@ public final class QueueEngine {
     }
 
     private EngineReply post(AccountRegion region, String target, byte[] body) throws IOException {
-        Member member = EngineTask.member(node.replica().state().in(region));
+        ServerCopy member = EngineTask.member(node.replica().state().in(region));
         Task task = member.task();
         if (task == null || task.last() != Task.Status.RUNNING) {
             throw new IOException(Objects.requireNonNullElse(member.obstacle(), "It is starting."));

@@ -33,7 +33,7 @@ final class RecordReader extends ValueDeserializer<Object> {
 
     private final Class<?> type;
     private final MethodHandle maker;
-    private Member[] members = {};
+    private Component[] members = {};
     private @Nullable PropertyNameMatcher names;
 
     private RecordReader(Class<?> type) {
@@ -77,8 +77,8 @@ final class RecordReader extends ValueDeserializer<Object> {
     public void resolve(DeserializationContext context) {
         RecordComponent[] components = type.getRecordComponents();
         members = Stream.of(components)
-                .map(component -> Member.of(component, context))
-                .toArray(Member[]::new);
+                .map(component -> Component.of(component, context))
+                .toArray(Component[]::new);
         names = context.tokenStreamFactory()
                 .constructNameMatcher(
                         Stream.of(components)
@@ -131,11 +131,11 @@ final class RecordReader extends ValueDeserializer<Object> {
      * @param empty whether it is empty, not null, if it is missing
      * @param shared whether many rows are likely to have the same
      */
-    private record Member(RecordComponent component, ValueDeserializer<?> reader, boolean empty, boolean shared) {
+    private record Component(RecordComponent component, ValueDeserializer<?> reader, boolean empty, boolean shared) {
 
-        static Member of(RecordComponent component, DeserializationContext context) {
+        static Component of(RecordComponent component, DeserializationContext context) {
             var type = context.getTypeFactory().constructType(component.getGenericType());
-            return new Member(
+            return new Component(
                     component,
                     component.getType() == Object.class
                             ? new KindReader<>(Schema.installed().models())

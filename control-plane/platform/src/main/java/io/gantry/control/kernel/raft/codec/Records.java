@@ -55,7 +55,7 @@ public final class Records {
         public void setupModule(SetupContext context) {
             super.setupModule(context);
             context.addDeserializers(new Readers());
-            context.insertAnnotationIntrospector(new TaggedMembers());
+            context.insertAnnotationIntrospector(new TaggedComponents());
         }
     }
 

@@ -86,7 +86,7 @@ public final class LogCheck {
                     VoteFile.in(current),
                     "it speaks of term %d, but this node has taken part in term %d".formatted(vote.term(), lastTerm));
         }
-        MembersFile.mend(current, members);
+        RaftMembersFile.mend(current, members);
     }
 
     private void checkSegments(List<SegmentFile> segments) throws IOException {

@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.api.common;
 
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
@@ -38,7 +38,7 @@ public final class EcsRequest {
 
     /** The same request, with its caller as the launching principal of the tasks and services that it starts. */
     public EcsRequest by(Caller caller) {
-        return new EcsRequest(context, log, Launchers.encode(caller.identity()));
+        return new EcsRequest(context, log, LaunchingPrincipals.encode(caller.identity()));
     }
 
     /** The encoded caller; null for an account's own key. */

@@ -15,7 +15,7 @@ import org.testcontainers.utility.DockerImageName;
  * A node or worker in a container, and what can befall it. It hears from the other members in one network; clients
  * reach it from another one, which it is not cut off from.
  */
-final class Member extends GenericContainer<Member> {
+final class ClusterContainer extends GenericContainer<ClusterContainer> {
     private static final int STOP_SECONDS = 30;
 
     private final String name;
@@ -28,7 +28,7 @@ final class Member extends GenericContainer<Member> {
      * @param inner where it is known by its name
      * @param binds volumes and directories of the machine, in the words of Docker
      */
-    Member(String image, String name, Network outer, Network inner, List<String> binds) {
+    ClusterContainer(String image, String name, Network outer, Network inner, List<String> binds) {
         super(DockerImageName.parse(image));
         this.name = name;
         this.inner = inner;

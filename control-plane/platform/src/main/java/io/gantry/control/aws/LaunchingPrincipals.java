@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes the caller who launches a task or a service. The text is stored, so its members never change. */
-public final class Launchers {
+public final class LaunchingPrincipals {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Stored(
             @Nullable AssumedRole role, @Nullable KeyOwner owner) {}
 
-    private Launchers() {}
+    private LaunchingPrincipals() {}
 
     /** Null for an account's own key. */
     public static @Nullable String encode(Identity caller) {

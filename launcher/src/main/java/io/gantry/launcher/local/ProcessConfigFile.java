@@ -13,11 +13,11 @@ import java.util.Set;
  * Writes a member's file in {@code conf/} and keeps what users have edited. A hidden file beside it holds the generated
  * text, from which edits are told.
  */
-final class MemberConfigFile {
+final class ProcessConfigFile {
     /** A node with outdated peers could found a second control plane. */
     private static final Set<String> MEMBERSHIP = Set.of("PEERS", "JOIN", "ADDRESS", "ENDPOINTS");
 
-    private MemberConfigFile() {}
+    private ProcessConfigFile() {}
 
     static void update(Path file, String generated) {
         Path base = file.resolveSibling("." + file.getFileName() + ".generated");

@@ -9,4 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param error why it does not serve all listeners; null if it does
  * @param targets those that it has checked
  */
-public record NodeReport(String id, @Nullable String error, List<TargetReport> targets) {}
+public record BalancerNodeReport(String id, @Nullable String error, List<TargetReport> targets) {}

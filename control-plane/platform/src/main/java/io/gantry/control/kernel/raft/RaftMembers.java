@@ -21,23 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param previous those before a change, empty between changes
  * @param fingerprint the same for the same members on any node; the entry that says so does not matter
  */
-record Members(long index, List<RaftPeer> current, List<RaftPeer> previous, int fingerprint) {
-    Members(long index, List<RaftPeer> current, List<RaftPeer> previous) {
+record RaftMembers(long index, List<RaftPeer> current, List<RaftPeer> previous, int fingerprint) {
+    RaftMembers(long index, List<RaftPeer> current, List<RaftPeer> previous) {
         this(index, List.copyOf(current), List.copyOf(previous), (names(current) + '/' + names(previous)).hashCode());
     }
 
     /** What a configuration came to that was looked at last: each read asks, and few are new. */
     private static volatile @Nullable Known latest;
 
-    private record Known(RaftConfiguration conf, Members members) {}
+    private record Known(RaftConfiguration conf, RaftMembers members) {}
 
     @SuppressWarnings("ReferenceEquality") // To compare them takes as long as to read one.
-    static Members of(RaftConfiguration conf) {
+    static RaftMembers of(RaftConfiguration conf) {
         Known known = latest;
         if (known == null || known.conf != conf) {
             known = new Known(
                     conf,
-                    new Members(
+                    new RaftMembers(
                             conf.getLogEntryIndex(), sorted(conf.getCurrentPeers()), sorted(conf.getPreviousPeers())));
             latest = known;
         }

@@ -15,7 +15,7 @@ import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
 /** Writes a command, reply or model inside another record as an array of its kind and value. */
-final class TaggedMembers extends NopAnnotationIntrospector {
+final class TaggedComponents extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     /** The kinds that a member of a declared type may hold; null if the type needs no tag. */

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Nodes that come to the installation of this machine, or leave it, with their processes. */
-public final class LocalMembers {
+public final class LocalRaftMembers {
     private static final Duration END = Duration.ofSeconds(20);
 
     private final Layout layout;
     private final Progress progress;
 
-    public LocalMembers(Layout layout, Progress progress) {
+    public LocalRaftMembers(Layout layout, Progress progress) {
         this.layout = layout;
         this.progress = progress;
     }
@@ -27,7 +27,7 @@ public final class LocalMembers {
     public void add(String id) {
         Exclusive.run(layout, () -> {
             var session = Session.open(layout);
-            Member node = start(session, id);
+            LocalProcess node = start(session, id);
             attempt(session, node, membership -> membership.add(id, address(node)));
             save(session, session.installation().with(id));
         });
@@ -36,7 +36,7 @@ public final class LocalMembers {
     public void remove(String id) {
         Exclusive.run(layout, () -> {
             var session = Session.open(layout);
-            Member node = session.installation().member(id);
+            LocalProcess node = session.installation().member(id);
             var membership = new Membership(session.remote(), progress);
             // An interrupted change can leave a node here that is not a member.
             boolean leftover = session.installation().names().contains(id) && !membership.includes(id);
@@ -53,8 +53,8 @@ public final class LocalMembers {
     public void replace(String old, String id) {
         Exclusive.run(layout, () -> {
             var session = Session.open(layout);
-            Member leaving = session.installation().member(old);
-            Member node = start(session, id);
+            LocalProcess leaving = session.installation().member(old);
+            LocalProcess node = start(session, id);
             attempt(session, node, membership -> membership.replace(old, id, address(node)));
             save(session, session.installation().with(id).without(old));
             end(session, leaving);
@@ -67,7 +67,7 @@ public final class LocalMembers {
     }
 
     /** After a failure, deletes the new node unless it may be a member or become one. */
-    private void attempt(Session session, Member node, Consumer<Membership> change) {
+    private void attempt(Session session, LocalProcess node, Consumer<Membership> change) {
         var membership = new Membership(session.remote(), progress);
         try {
             change.accept(membership);
@@ -84,7 +84,7 @@ public final class LocalMembers {
         }
     }
 
-    private static boolean mayBeMember(Membership membership, Member node) {
+    private static boolean mayBeMember(Membership membership, LocalProcess node) {
         try {
             return membership.includes(node.name());
         } catch (ApiClient.RefusedException | Failure noLeader) {
@@ -92,7 +92,7 @@ public final class LocalMembers {
         }
     }
 
-    private void copyTls(Member from, Member to) {
+    private void copyTls(LocalProcess from, LocalProcess to) {
         try {
             TlsFiles source = TlsFiles.in(layout.data(from));
             CertificateAuthority authority = source.readAuthority();
@@ -106,13 +106,13 @@ public final class LocalMembers {
         }
     }
 
-    private static String address(Member node) {
-        return Member.HOST + ':' + node.port();
+    private static String address(LocalProcess node) {
+        return LocalProcess.HOST + ':' + node.port();
     }
 
-    private Member start(Session session, String id) {
+    private LocalProcess start(Session session, String id) {
         Installation installation = session.installation();
-        Member node = installation.node(id);
+        LocalProcess node = installation.node(id);
         if (installation.names().contains(id) || new Membership(session.remote(), progress).includes(id)) {
             throw new Failure(id + " is a member already.");
         }
@@ -130,7 +130,7 @@ public final class LocalMembers {
     }
 
     /** Whether a starting node knows which group it is to be added to. */
-    private static boolean knowsGroup(Session session, Member node) {
+    private static boolean knowsGroup(Session session, LocalProcess node) {
         if (session.supervisor().find(node) == null) {
             throw new Failure(session.supervisor().lastWords(node));
         }
@@ -139,7 +139,7 @@ public final class LocalMembers {
     }
 
     /** A node that was removed ends by itself, but one that hangs shall not stay. */
-    private void end(Session session, Member node) {
+    private void end(Session session, LocalProcess node) {
         ProcessId process = session.supervisor().find(node);
         if (process != null && ended(process)) {
             progress.done(node.name() + " ended by itself");
@@ -147,7 +147,7 @@ public final class LocalMembers {
         stop(session, node);
     }
 
-    private void stop(Session session, Member node) {
+    private void stop(Session session, LocalProcess node) {
         ProcessId process = session.supervisor().find(node);
         if (process != null) {
             process.terminate();

@@ -15,7 +15,7 @@ import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.GantryTag;
-import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,11 @@ import software.amazon.awssdk.services.ec2.model.Volume;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Plans what all engines' services and volumes have in common. */
-public final class MemberPlans {
-    private MemberPlans() {}
+public final class ServerCopyPlans {
+    private ServerCopyPlans() {}
 
     /** Its task has no lease, and is not preempted. */
-    public static List<Tag> tags(Member member) {
+    public static List<Tag> tags(ServerCopy member) {
         return SdkTags.of(
                 new TreeMap<>(Map.of(
                         GantryTag.VOLUME.key(),
@@ -42,14 +42,14 @@ public final class MemberPlans {
     }
 
     /** Deletes the snapshots that have moved its volume, which no user can see. */
-    public static List<Command> tidy(Member member) {
+    public static List<Command> tidy(ServerCopy member) {
         EbsVolume volume = member.volume();
         return volume != null && volume.attached() && volume.data().status() == EbsVolume.Status.READY
                 ? drainSnapshotDeletions(member)
                 : List.of();
     }
 
-    private static List<Command> drainSnapshotDeletions(Member member) {
+    private static List<Command> drainSnapshotDeletions(ServerCopy member) {
         return EbsState.snapshotsOf(member.state(), member.volumeId())
                 .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
                 .<Command>map(row -> new Snapshots.Delete(row.id()))
@@ -57,7 +57,7 @@ public final class MemberPlans {
     }
 
     /** The volume stays until its task has stopped and its snapshots have ended. */
-    public static List<Command> retire(Member member) {
+    public static List<Command> retire(ServerCopy member) {
         EbsVolume volume = member.volume();
         if (member.service() != null) {
             return List.of(new ServiceCommand.DeleteService(member.key(), true));
@@ -73,7 +73,7 @@ public final class MemberPlans {
         return List.of(Command.Atomic.of(deletions));
     }
 
-    public static Command createVolume(Member member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
+    public static Command createVolume(ServerCopy member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
         Volume spec = Volume.builder()
                 .size(sizeGib)
                 .encrypted(encrypted)

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Where Ratis keeps the latest entry that says who the members are. On a full disk it may leave an empty file in the
  * place of a sound one.
  */
-final class MembersFile {
+final class RaftMembersFile {
     private static final String NAME = "raft-meta.conf";
 
-    private MembersFile() {}
+    private RaftMembersFile() {}
 
     /**
      * Mends the file from the log.

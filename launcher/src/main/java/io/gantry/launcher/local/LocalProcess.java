@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * @param name n1, n2 ... of nodes, w1, w2 ... of workers
  * @param port the first of the ports that belong to it
  */
-public record Member(String name, Kind kind, int port) {
+public record LocalProcess(String name, Kind kind, int port) {
     public static final String HOST = "127.0.0.1";
 
     /** The kinds of processes, and the ports they need. */

@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
-class MemberRulesTest {
+class RaftMemberRulesTest {
 
     @Test
     void aFourthNodeMayComeWhileOneOfThreeIsDown() {
@@ -48,22 +48,23 @@ class MemberRulesTest {
 
     @Test
     void nothingChangesDuringAChange() {
-        var changing = new Members(7, peers("1 2 3"), peers("1 2"));
-        var rules = new MemberRules(changing, Set.of());
+        var changing = new RaftMembers(7, peers("1 2 3"), peers("1 2"));
+        var rules = new RaftMemberRules(changing, Set.of());
         assertThatThrownBy(() -> rules.without("2")).hasMessageContaining("under way");
     }
 
     @Test
     void duringAChangeBothMajoritiesDecide() {
-        var changing = new Members(7, peers("1 4 5"), peers("1 2 3"));
+        var changing = new RaftMembers(7, peers("1 4 5"), peers("1 2 3"));
         assertThat(changing.isMajority(up("1 2"))).isFalse();
         assertThat(changing.isMajority(up("1 4"))).isFalse();
         assertThat(changing.isMajority(up("1 2 4"))).isTrue();
-        assertThat(new Members(-1, List.of(), List.of()).isMajority(up("1"))).isFalse();
+        assertThat(new RaftMembers(-1, List.of(), List.of()).isMajority(up("1")))
+                .isFalse();
     }
 
-    private static MemberRules rules(String members, String up) {
-        return new MemberRules(new Members(3, peers(members), List.of()), up(up));
+    private static RaftMemberRules rules(String members, String up) {
+        return new RaftMemberRules(new RaftMembers(3, peers(members), List.of()), up(up));
     }
 
     private static Set<RaftPeerId> up(String ids) {
@@ -71,7 +72,7 @@ class MemberRulesTest {
     }
 
     private static List<RaftPeer> peers(String ids) {
-        return Stream.of(ids.split(" ")).map(MemberRulesTest::peer).toList();
+        return Stream.of(ids.split(" ")).map(RaftMemberRulesTest::peer).toList();
     }
 
     private static RaftPeer peer(String id) {
@@ -79,6 +80,6 @@ class MemberRulesTest {
     }
 
     private static String ids(List<RaftPeer> peers) {
-        return Members.names(peers);
+        return RaftMembers.names(peers);
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a server's data in a state: its volume, service and task. */
-public record Member(State state, String serverId, int number) {
+public record ServerCopy(State state, String serverId, int number) {
     public ServiceKey key() {
         return new ServiceKey(ManagedTasks.CLUSTER, serverId + '-' + number);
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Docker on this machine, and the containers of a benchmark, which all have a label. */
-final class Engine {
+final class ContainerEngine {
     static final Map<String, String> LABEL = Map.of("io.gantry.bench", "yes");
 
     private static final Duration LOOK = Duration.ofMillis(500);
@@ -39,7 +39,7 @@ final class Engine {
     private final ResultCallback.Adapter<Event> starts;
 
     /** Connects to it; at the end all containers go. */
-    Engine(Scratch scratch) throws InterruptedException {
+    ContainerEngine(Scratch scratch) throws InterruptedException {
         client = connect();
         scratch.atTheEnd(this::clear);
         try {

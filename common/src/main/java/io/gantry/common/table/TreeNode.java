@@ -1,7 +1,7 @@
 package io.gantry.common.table;
 
 /** A node of the tree of a {@link SortedTable}, and how keys are found in it. */
-sealed interface Node permits Node.Leaf, Node.Branch {
+sealed interface TreeNode permits TreeNode.Leaf, TreeNode.Branch {
     Leaf NO_LEAF = new Leaf(new Owner(), new Object[0], new Object[0]);
 
     int count();
@@ -9,7 +9,7 @@ sealed interface Node permits Node.Leaf, Node.Branch {
     /** Identity of an editor: nodes that carry it are its own to change. */
     final class Owner {}
 
-    final class Leaf implements Node {
+    final class Leaf implements TreeNode {
         final Owner owner;
         final Object[] keys;
         final Object[] values;
@@ -42,12 +42,12 @@ sealed interface Node permits Node.Leaf, Node.Branch {
      * {@code keys[i]} for i > 0 bounds every key below {@code children[i]} from below; {@code keys[0]} is never
      * compared.
      */
-    final class Branch implements Node {
+    final class Branch implements TreeNode {
         final Owner owner;
         final Object[] keys;
-        final Node[] children;
+        final TreeNode[] children;
 
-        Branch(Owner owner, Object[] keys, Node[] children) {
+        Branch(Owner owner, Object[] keys, TreeNode[] children) {
             this.owner = owner;
             this.keys = keys;
             this.children = children;
@@ -55,7 +55,7 @@ sealed interface Node permits Node.Leaf, Node.Branch {
 
         /** Changes the branch itself if it is the owner's. */
         @SuppressWarnings("ReferenceEquality") // Neither nodes nor owners have another equality.
-        Branch with(Owner editor, int at, Node child) {
+        Branch with(Owner editor, int at, TreeNode child) {
             if (children[at] == child) {
                 return this;
             }
@@ -63,7 +63,7 @@ sealed interface Node permits Node.Leaf, Node.Branch {
                 children[at] = child;
                 return this;
             }
-            Node[] changed = children.clone();
+            TreeNode[] changed = children.clone();
             changed[at] = child;
             return new Branch(editor, keys, changed);
         }
@@ -79,7 +79,7 @@ sealed interface Node permits Node.Leaf, Node.Branch {
         return ((Comparable<Object>) key).compareTo(other);
     }
 
-    static Object firstKey(Node node) {
+    static Object firstKey(TreeNode node) {
         return switch (node) {
             case Leaf leaf -> leaf.keys[0];
             case Branch branch -> branch.keys[0];
@@ -121,8 +121,8 @@ sealed interface Node permits Node.Leaf, Node.Branch {
     }
 
     /** Where the key is, if it is anywhere. */
-    static <K extends Comparable<? super K>> Leaf leafOf(Node start, K key) {
-        Node node = start;
+    static <K extends Comparable<? super K>> Leaf leafOf(TreeNode start, K key) {
+        TreeNode node = start;
         while (node instanceof Branch branch) {
             node = branch.children[childIndex(branch.keys, key)];
         }

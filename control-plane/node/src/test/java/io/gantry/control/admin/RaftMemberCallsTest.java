@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 @Tag("not-quick")
-class MemberCallsTest {
+class RaftMemberCallsTest {
     @TempDir
     Path directory;
 
@@ -58,7 +58,7 @@ class MemberCallsTest {
                     .createObjectNode()
                     .put("id", "new")
                     .put("address", "127.0.0.1:" + server.getAddress().getPort());
-            return new MemberCalls(membership, client)
+            return new RaftMemberCalls(membership, client)
                     .byName()
                     .get("members-add")
                     .answer(request);

@@ -9,11 +9,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /** Which changes of the members are refused, and in which words. Pure. */
-final class MemberRules {
+final class RaftMemberRules {
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
     private static final int MOST = 9;
 
-    private final Members members;
+    private final RaftMembers members;
     private final Set<RaftPeerId> up;
 
     /**
@@ -21,7 +21,7 @@ final class MemberRules {
      *
      * @param up those that have just answered
      */
-    MemberRules(Members members, Set<RaftPeerId> up) {
+    RaftMemberRules(RaftMembers members, Set<RaftPeerId> up) {
         this.members = members;
         this.up = Set.copyOf(up);
     }
@@ -87,7 +87,7 @@ final class MemberRules {
                 .filter(peer -> !peer.getId().toString().equals(id))
                 .toList();
         if (rest.size() == members.current().size()) {
-            throw new MembershipRefused("there is no node %s, only %s".formatted(id, Members.names(rest)));
+            throw new MembershipRefused("there is no node %s, only %s".formatted(id, RaftMembers.names(rest)));
         }
         return rest;
     }
@@ -103,7 +103,7 @@ final class MemberRules {
         if (2 * alive.size() <= after.size()) {
             throw new MembershipRefused(
                     "of the nodes that would remain (%s) only %s would be up, which is no majority; start the others first"
-                            .formatted(Members.names(after), alive.isEmpty() ? "none" : Members.names(alive)));
+                            .formatted(RaftMembers.names(after), alive.isEmpty() ? "none" : RaftMembers.names(alive)));
         }
     }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /** Where the nodes listen that share the live store. */
-public final class LiveMembers {
+public final class LiveStoreAddresses {
 
-    private LiveMembers() {}
+    private LiveStoreAddresses() {}
 
     /**
      * The members; of a control plane that this node knows nothing of yet, those it was told of.

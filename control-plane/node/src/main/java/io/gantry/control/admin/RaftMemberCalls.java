@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What operators ask about the members, and how they change them. */
-public final class MemberCalls {
+public final class RaftMemberCalls {
     /**
      * A node that has just started is slow on a busy host. Leaves time for the quorum check and a leadership transfer
      * within the 30 s that the CLI waits.
@@ -28,7 +28,7 @@ public final class MemberCalls {
     private final Membership membership;
     private final PeerClient client;
 
-    public MemberCalls(Membership membership, PeerClient client) {
+    public RaftMemberCalls(Membership membership, PeerClient client) {
         this.membership = membership;
         this.client = client;
     }
