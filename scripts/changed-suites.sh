@@ -27,7 +27,7 @@ select_for() {
     done
     read -r _ names <<<"$rule"
     if [[ $file == */src/test/*.java && -f $file ]]; then
-        names+=" $(sed -n 's/.*@Tag("\([a-z0-9-]*\)").*/\1/p; s/.*@Fuzzing.*/fuzz/p' -- "$file")"
+        names+=" $(sed -n 's/@Tag("docker")/@Tag("engines")/; s/.*@Tag("\([a-z0-9-]*\)").*/\1/p; s/.*@Fuzzing.*/fuzz/p' -- "$file")"
     fi
     for name in $names; do selected[$name]=yes; done
 }

@@ -56,7 +56,8 @@ final class ChangedSuitesTest {
     void aMovedFileSelectsTheSuitesOfBothPaths() throws Exception {
         Files.createDirectory(repository.resolve("bench"));
         git("mv", QUEUE_API, "bench/QueueApi.java");
-        assertThat(changedSuites()).containsExactlyInAnyOrder("default", "queues", "functions", "fuzz", "release");
+        assertThat(changedSuites())
+                .containsExactlyInAnyOrder("default", "queues", "functions", "fuzz", "tools", "release");
     }
 
     @Test
@@ -75,6 +76,9 @@ final class ChangedSuitesTest {
     void aTestSelectsTheSuitesThatItIsTaggedWith() throws Exception {
         write("e2e/src/test/java/NewIT.java", "@%s(\"multi-az\") class NewIT {}".formatted("Tag"));
         assertThat(changedSuites()).containsExactly("default", "multi-az");
+
+        write("worker/src/test/java/NewTest.java", "@%s(\"docker\") class NewTest {}".formatted("Tag"));
+        assertThat(changedSuites()).containsExactly("default", "multi-az", "engines");
     }
 
     @Test

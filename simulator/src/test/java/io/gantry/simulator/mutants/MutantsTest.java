@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Checks that an invariant detects each mutant. Each build tries three that are detected quickly;
  * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write} all, which takes
- * half an hour, and writes {@code docs/internals/mutants.md}.
+ * half an hour, and writes {@code docs/reference/mutants.md}.
  */
 class MutantsTest {
     private static final String QUICK = "memory is not reserved|a deadline stays|starting tasks count";
@@ -101,7 +101,7 @@ class MutantsTest {
     @AfterAll
     static void write() throws IOException {
         if (WRITE.equals(System.getProperty("gantry.mutants"))) {
-            Files.writeString(Path.of("../docs/internals/mutants.md"), PAGE + ROWS);
+            Files.writeString(Path.of("../docs/reference/mutants.md"), PAGE + ROWS);
         }
     }
 }

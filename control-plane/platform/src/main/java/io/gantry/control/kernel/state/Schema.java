@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * its class path declares.
  */
 public final class Schema {
-    /** Declares the state of all services; found by {@link ServiceLoader}. */
+    /** Declares the state of all services; {@link ServiceLoader} finds the first on the class path. */
     public interface Source {
         void declare(Builder schema);
     }
