@@ -13,8 +13,9 @@
     <name>Gantry control plane: ECS</name>
 
     <properties>
-        <!-- The property tests compute long enough for the optimizing compiler to pay off. -->
+        <!-- The tests compute in virtual time, long enough for the optimizing compiler to pay off. -->
         <test.jit>-XX:+TieredCompilation</test.jit>
+        <test.gc>-XX:+UseParallelGC</test.gc>
     </properties>
 
     <dependencies>
