@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples in {@code package/conf} name every setting, and none that is not there. */
+/** The examples in {@code deploy/package/conf} name every setting, and none that is not there. */
 final class ExampleConfigurationTest {
-    private static final Path EXAMPLES = Path.of("package", "conf");
+    private static final Path EXAMPLES = Path.of("../deploy/package/conf");
     private static final Pattern KEY = Pattern.compile("(?m)^([a-z0-9-]+):");
 
     @TempDir
