@@ -21,6 +21,15 @@ public final class TestUsers {
         return withPolicy(node, allExcept(action, resource));
     }
 
+    /**
+     * The key of a new user who may do anything, but not in Lambda or RDS under a condition, which is given in JSON.
+     */
+    public static AwsBasicCredentials deniedIf(TestNode node, String condition) {
+        return withPolicy(node, """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"},
+                 {"Effect": "Deny", "Action": ["lambda:*", "rds:*"], "Resource": "*", "Condition": %s}]}""".formatted(condition));
+    }
+
     /** A policy that allows anything but one action. */
     public static String allExcept(String action, String resource) {
         return """

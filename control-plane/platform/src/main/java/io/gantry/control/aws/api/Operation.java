@@ -15,6 +15,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Token;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -133,7 +134,12 @@ public final class Operation<Q extends SdkPojo> {
 
     /** Adds a condition key. The function returns one value, a list, or null for none. */
     public Operation<Q> condition(String key, Function<Q, @Nullable Object> value) {
-        permissions.conditions.put(key, value);
+        return conditions((_, request) -> Map.of(key, Permission.texts(value.apply(request))));
+    }
+
+    /** Adds condition keys whose names or values depend on more than one member. A key without values is absent. */
+    public Operation<Q> conditions(BiFunction<Scope, Q, Map<String, List<String>>> keys) {
+        permissions.conditions.add(keys);
         return this;
     }
 

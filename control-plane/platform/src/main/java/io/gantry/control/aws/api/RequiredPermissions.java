@@ -5,8 +5,6 @@ import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -23,7 +21,7 @@ final class RequiredPermissions<Q extends SdkPojo> {
 
     final List<BiFunction<Scope, Q, List<Permission>>> own = new ArrayList<>();
     final List<BiFunction<Scope, Q, List<Permission>>> others = new ArrayList<>();
-    final Map<String, Function<Q, @Nullable Object>> conditions = new HashMap<>();
+    final List<BiFunction<Scope, Q, Map<String, List<String>>>> conditions = new ArrayList<>();
     String tagsPath = "Tags";
     private final List<Named<Q>> named = new ArrayList<>();
     private @Nullable Created<Q> created;
@@ -69,7 +67,7 @@ final class RequiredPermissions<Q extends SdkPojo> {
                     .permission(scope.withAction(rules.action), created.name().apply(request))
                     .with(action[0] + ":CreateAction", action[1]));
         }
-        Map<String, List<String>> keys = conditionKeys(request, tags);
+        Map<String, List<String>> keys = conditionKeys(scope, request, tags);
         if (!keys.isEmpty()) {
             needed.replaceAll(each -> each.with(keys));
         }
@@ -77,17 +75,13 @@ final class RequiredPermissions<Q extends SdkPojo> {
         return needed;
     }
 
-    private Map<String, List<String>> conditionKeys(Q request, Map<String, String> tags) {
+    private Map<String, List<String>> conditionKeys(Scope scope, Q request, Map<String, String> tags) {
         Map<String, List<String>> keys = Permission.prefixed("aws:RequestTag/", tags);
         keys.put(
                 "aws:TagKeys",
                 Stream.concat(tags.keySet().stream(), RequestMembers.tagKeys(request).stream())
                         .toList());
-        conditions.forEach((key, function) -> {
-            Object value = function.apply(request);
-            Stream<?> values = value instanceof Collection<?> many ? many.stream() : Stream.ofNullable(value);
-            keys.put(key, values.map(String::valueOf).toList());
-        });
+        conditions.forEach(each -> keys.putAll(each.apply(scope, request)));
         keys.values().removeIf(List::isEmpty);
         return keys;
     }

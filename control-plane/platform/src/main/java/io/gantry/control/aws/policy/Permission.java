@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,12 @@ public record Permission(
     /** Adds {@code aws:TagKeys}, as for a request that removes tags. */
     public Permission withTagKeys(Collection<String> keys) {
         return keys.isEmpty() ? this : with(Map.of("aws:TagKeys", List.copyOf(keys)));
+    }
+
+    /** The values of a condition key for one value, a collection, or null for none. */
+    public static List<String> texts(@Nullable Object value) {
+        Stream<?> values = value instanceof Collection<?> many ? many.stream() : Stream.ofNullable(value);
+        return values.map(String::valueOf).toList();
     }
 
     /** A condition key for each tag. */

@@ -78,6 +78,7 @@ public record FunctionApi(CodeUploads uploads) {
     private static Operation<?> configuring(Operation<?> operation) {
         return operation
                 .passesRoles(LambdaState.PRINCIPAL)
+                .conditions(LambdaConditions::network)
                 .sensitive(Environment.class, "Variables")
                 .rejects(
                         "Layers",

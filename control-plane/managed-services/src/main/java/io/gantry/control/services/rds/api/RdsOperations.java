@@ -13,6 +13,7 @@ import static io.gantry.control.services.rds.api.RdsResources.SUBNET_GROUPS;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.ecs.stream.TaskCommands;
@@ -21,7 +22,6 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.rds.core.RdsEngine;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -103,16 +103,10 @@ public final class RdsOperations {
                         AddTagsToResourceRequest.class,
                         RemoveTagsFromResourceRequest.class,
                         ListTagsForResourceRequest.class,
-                        INSTANCES.resource(),
-                        CLUSTERS.resource(),
-                        SNAPSHOTS.resource(),
-                        CLUSTER_SNAPSHOTS.resource(),
-                        SUBNET_GROUPS.kind().resource(),
-                        PARAMETER_GROUPS.kind().resource(),
-                        CLUSTER_PARAMETER_GROUPS.kind().resource(),
-                        OPTION_GROUPS.resource())
+                        RdsResources.ALL.toArray(ApiResource<?>[]::new))
                 .getLast()
                 .withoutEffect("Filters");
+        service.operations().forEach(RdsConditions::addRequestTags);
         return service;
     }
 
@@ -177,26 +171,7 @@ public final class RdsOperations {
         if (!operation.name().startsWith("Modify")) {
             operation.on(SUBNET_GROUPS.kind().resource());
         }
-        ServerRequests.conditions(
-                operation,
-                Map.of(
-                        "rds:DatabaseClass",
-                        "DBInstanceClass",
-                        "rds:DatabaseEngine",
-                        "Engine",
-                        "rds:DatabaseName",
-                        ofCluster ? "DatabaseName" : "DBName",
-                        "rds:StorageSize",
-                        "AllocatedStorage",
-                        "rds:MultiAz",
-                        "MultiAZ",
-                        "rds:PubliclyAccessible",
-                        "PubliclyAccessible"));
-        if (operation.name().startsWith("Create")) {
-            Stream.of("StorageEncrypted", "ManageMasterUserPassword")
-                    .forEach(member -> operation.condition(
-                            "rds:" + member, request -> Boolean.TRUE.equals(RequestMembers.valueOf(request, member))));
-        }
+        RdsConditions.addSettings(operation);
         ServerRequests.only(operation.otherMembers(DatabaseSettings.MEMBERS), "NetworkType", "IPV4");
     }
 

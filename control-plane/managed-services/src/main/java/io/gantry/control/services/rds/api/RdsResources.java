@@ -4,6 +4,7 @@ import static io.gantry.control.services.engines.api.RowKind.INVALID;
 
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.services.engines.api.ParameterGroupApi;
 import io.gantry.control.services.engines.api.RowKind;
 import io.gantry.control.services.engines.api.RowKind.Errors;
@@ -68,6 +69,23 @@ final class RdsResources {
             "OptionGroup",
             "OptionGroupName",
             Errors.of("OptionGroup", "Fault"));
+
+    static final List<ApiResource<?>> ALL = List.of(
+            INSTANCES.resource(),
+            CLUSTERS.resource(),
+            SNAPSHOTS.resource(),
+            CLUSTER_SNAPSHOTS.resource(),
+            SUBNET_GROUPS.kind().resource(),
+            PARAMETER_GROUPS.kind().resource(),
+            CLUSTER_PARAMETER_GROUPS.kind().resource(),
+            OPTION_GROUPS.resource());
+
+    static {
+        for (ApiResource<?> resource : ALL) {
+            resource.conditions((_, row) -> RdsConditions.ofTags(resource.type(), row));
+        }
+        INSTANCES.resource().conditions(RdsConditions::ofInstance);
+    }
 
     private RdsResources() {}
 
