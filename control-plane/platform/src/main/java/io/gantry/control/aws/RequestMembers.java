@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
@@ -18,6 +19,9 @@ import software.amazon.awssdk.core.traits.DefaultValueTrait;
 
 /** Reads the members of an SDK model by name, in any letter case. It need not be validated. */
 public final class RequestMembers {
+    private static final Predicate<String> ROLE_MEMBER =
+            Pattern.compile("(?i)role|.*rolearn").asMatchPredicate();
+
     private RequestMembers() {}
 
     /** The value of a member; null if it is unset or there is no such member. */
@@ -119,22 +123,24 @@ public final class RequestMembers {
         return texts(request, "TagKeys", "TagKeyList", "Keys", "Tags");
     }
 
-    /** The roles that a structure names at any depth, in members called {@code role} or {@code ...RoleArn}. */
-    public static Set<String> roles(SdkPojo structure) {
-        var roles = new TreeSet<String>();
+    /** The strings at any depth of a structure, in the members whose names match. */
+    public static Set<String> textsNamed(SdkPojo structure, Predicate<String> member) {
+        var texts = new TreeSet<String>();
         for (SdkField<?> field : structure.sdkFields()) {
-            String name = field.memberName().toLowerCase(Locale.ROOT);
             Object value = field.getValueOrDefault(structure);
             for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
                 if (each instanceof SdkPojo nested) {
-                    roles.addAll(roles(nested));
-                } else if (each instanceof String role
-                        && !role.isEmpty()
-                        && (name.equals("role") || name.endsWith("rolearn"))) {
-                    roles.add(role);
+                    texts.addAll(textsNamed(nested, member));
+                } else if (each instanceof String text && !text.isEmpty() && member.test(field.memberName())) {
+                    texts.add(text);
                 }
             }
         }
-        return roles;
+        return texts;
+    }
+
+    /** The roles that a structure names at any depth, in members called {@code role} or {@code ...RoleArn}. */
+    public static Set<String> roles(SdkPojo structure) {
+        return textsNamed(structure, ROLE_MEMBER);
     }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.aws.restic.core.ResticState;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
@@ -69,7 +70,7 @@ public final class SnapshotStep implements RegionLoop.Step {
             if (snapshot.pending()
                     && state.get(ResticState.REPOSITORIES, snapshot.spec().volumeId()) == null) {
                 missing.add(snapshot.spec().volumeId());
-            } else if (!snapshot.pending() && !snapshot.published()) {
+            } else if (!snapshot.pending() && !snapshot.published() && Managed.isVisible(row)) {
                 steps.add(publish(scope, row));
             }
         }

@@ -4,6 +4,7 @@ import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
@@ -94,6 +95,7 @@ final class NetworkInterfaces {
                 .association(association)
                 .attachment(attachment)
                 .groups(eni.groups().stream()
+                        .filter(id -> Managed.isVisible(scope.get(GROUPS, id)))
                         .map(id -> groupIdentifier(scope, id))
                         .toList())
                 .tagSet(Tags.of(row))

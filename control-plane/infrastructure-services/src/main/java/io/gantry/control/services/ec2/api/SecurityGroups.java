@@ -8,6 +8,7 @@ import static io.gantry.control.services.ec2.core.Ec2State.RULES;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcRows;
@@ -163,6 +164,7 @@ final class SecurityGroups {
 
     static Resource<SecurityGroup> byName(Scope scope, String vpcId, String name) {
         return Ec2Resources.groupsNamed(scope.view(), vpcId, name)
+                .filter(Managed::isVisible)
                 .findFirst()
                 .orElseThrow(() -> AwsErrors.of(
                         "InvalidGroup.NotFound",

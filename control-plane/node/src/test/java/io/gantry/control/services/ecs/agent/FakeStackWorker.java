@@ -46,6 +46,10 @@ public final class FakeStackWorker implements Outbound {
     private int backups;
 
     public FakeStackWorker(TestNode node) {
+        this(node, Map.of());
+    }
+
+    public FakeStackWorker(TestNode node, Map<String, String> moreAttributes) {
         this.node = node;
         logs = node.client(CloudWatchLogsClient.builder());
         var id = new WorkerId(7, 1);
@@ -73,6 +77,7 @@ public final class FakeStackWorker implements Outbound {
                         "ecs.capability.secrets.ssm.environment-variables",
                         "ecs.capability.secrets.asm.environment-variables")
                 .forEach(name -> attributes.put(name, ""));
+        attributes.putAll(moreAttributes);
         node.submit(new InstanceCommand.RegisterWorker(
                 id,
                 false,
