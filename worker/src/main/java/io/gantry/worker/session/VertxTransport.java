@@ -1,9 +1,11 @@
 package io.gantry.worker.session;
 
 import io.gantry.common.http.CaBundle;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -45,12 +47,16 @@ public final class VertxTransport implements Transport, AutoCloseable {
                 .setAbsoluteURI(uri.toString())
                 .setTimeout(timeout.toMillis());
         putHeaders(options, headers);
+        // Nested, so that it is attached on the event loop. This thread could attach it after the body has passed.
         http.request(options)
-                .compose(request -> request.send(body))
-                .compose(response -> response.body()
-                        .map(content -> new HttpAnswer(
-                                response.statusCode(), content.toString(), response.getHeader("x-amzn-RequestId"))))
+                .compose(request -> request.send(body).compose(VertxTransport::read))
                 .onComplete(answer::accept, failure -> answer.accept(HttpAnswer.none(why(failure))));
+    }
+
+    private static Future<HttpAnswer> read(HttpClientResponse response) {
+        return response.body()
+                .map(content -> new HttpAnswer(
+                        response.statusCode(), content.toString(), response.getHeader("x-amzn-RequestId")));
     }
 
     /** The host goes with the address. */
