@@ -25,7 +25,7 @@ class DnsCacheTest {
         Path output = directory.resolve("output");
         Process jvm = new ProcessBuilder(
                         Distribution.java().toString(),
-                        "@src/main/dist/jvm/" + process + ".args",
+                        "@../deploy/src/main/dist/jvm/" + process + ".args",
                         "-Djdk.net.hosts.file=" + Files.createFile(directory.resolve("hosts")),
                         "-cp",
                         System.getProperty("java.class.path"),
