@@ -153,7 +153,7 @@ final class UpgradeIT {
     }
 
     private void awaitCurrentLevel() {
-        Await.PROCESSES.until("feature level 3", () -> NODES.stream().allMatch(node -> level(node) == 3));
+        Await.PROCESSES.until("feature level 4", () -> NODES.stream().allMatch(node -> level(node) == 4));
     }
 
     private void upgradeNodes() throws Exception {

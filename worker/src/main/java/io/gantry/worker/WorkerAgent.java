@@ -91,7 +91,7 @@ import org.slf4j.LoggerFactory;
 public final class WorkerAgent implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkerAgent.class);
     private static final String FARGATE_POOL = "gantry.fargate-pool";
-    private static final String VERSION = "0.3.0";
+    private static final String VERSION = "0.4.0";
     private static final long STOP_LIMIT_SECONDS = 1;
     private static final long MAX_ANNOUNCE_SECONDS = 15;
 
