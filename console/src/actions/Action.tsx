@@ -62,13 +62,15 @@ interface FormProps {
     validate?: () => boolean;
     /** Shows an error of the API at its field, and tells whether it has one. */
     locate?: (error: Error) => boolean;
+    /** Runs before the steps. */
+    prepare?: () => Promise<unknown>;
     /** The page to open afterwards. */
     next?: (values: Record<string, string>) => string;
     children: ReactNode;
 }
 
 /** Runs steps in order. After a failure, another attempt skips the steps that succeeded with the same input. */
-export function ActionForm({ steps, submit, destructive, validate, locate, next, children }: FormProps) {
+export function ActionForm({ steps, submit, destructive, validate, locate, prepare, next, children }: FormProps) {
     const close = useContext(Close);
     const [, navigate] = useLocation();
     const done = useRef(new Map<string, unknown>());
@@ -81,6 +83,7 @@ export function ActionForm({ steps, submit, destructive, validate, locate, next,
     }, [rejections]);
     const run = useMutation({
         mutationFn: async () => {
+            await prepare?.();
             const values: Record<string, string> = {};
             for (const { service, operation, input, saves } of steps) {
                 const request = resolve(input, values);
@@ -166,18 +169,19 @@ export function Confirm({
     label,
     title,
     steps,
+    prepare,
     next,
     size,
     destructive = true,
     children,
-}: Pick<FormProps, "steps" | "next" | "destructive" | "children"> & {
+}: Pick<FormProps, "steps" | "prepare" | "next" | "destructive" | "children"> & {
     label: string;
     title: string;
     size?: ButtonProps["size"];
 }) {
     return (
         <Action label={label} title={title} size={size}>
-            <ActionForm steps={steps} submit={label} destructive={destructive} next={next}>
+            <ActionForm steps={steps} submit={label} destructive={destructive} prepare={prepare} next={next}>
                 <Text size="sm">{children}</Text>
             </ActionForm>
         </Action>

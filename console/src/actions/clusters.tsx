@@ -1,7 +1,9 @@
 import type { ContainerInstance } from "@aws-sdk/client-ecs";
 import { Checkbox, TextInput } from "@mantine/core";
 import { useForm } from "@mantine/form";
+import { operate } from "../api/calls";
 import type { Wire } from "../api/models";
+import { ApiError } from "../api/transport";
 import { path, shortName } from "../components/format";
 import { Action, ActionForm, Confirm } from "./Action";
 import { validName } from "./fields";
@@ -68,16 +70,22 @@ export function DrainWorker({ cluster, instance }: { cluster: string; instance: 
             status: drains ? "DRAINING" : "ACTIVE",
         }),
     ];
+    // A principal that is not an operator drains as ECS's API does.
+    const beginDrain = () =>
+        operate("drain", { worker: id }).catch((error: unknown) => {
+            if (!(error instanceof ApiError && error.denied)) throw error;
+        });
     return (
         <Confirm
             label={label}
             size="compact-sm"
             title={`${label} the worker ${id}?`}
             steps={steps}
+            prepare={drains ? beginDrain : undefined}
             destructive={drains}
         >
             {drains
-                ? "It gets no new tasks, and services move theirs to other workers. Standalone tasks keep running."
+                ? "It gets no new tasks, and its services, databases, functions and load balancers move to other workers. Standalone tasks keep running."
                 : "It gets new tasks again."}
         </Confirm>
     );

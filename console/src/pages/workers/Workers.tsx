@@ -11,6 +11,7 @@ import { Page, Section } from "../../components/Page";
 import { Status } from "../../components/Status";
 import { useParam } from "../../components/useParam";
 import { describeInstances, useSummary, workerState, type Summary, type WorkerSummary } from "../overview/summary";
+import { DrainProgress } from "./DrainProgress";
 
 /** Workers of each zone on one page. */
 const PAGE_SIZE = 6;
@@ -71,6 +72,7 @@ function Worker({ worker, services }: { worker: WorkerSummary; services: Summary
                 <Meter label="CPU" free={worker.freeCpu} total={worker.cpu} format={vcpus} />
                 <Meter label="Memory" free={worker.freeMemory} total={worker.memory} format={memory} />
                 <TaskGroups worker={worker} services={services} />
+                {worker.status === "DRAINING" && <DrainProgress worker={id} />}
             </Stack>
         </Paper>
     );

@@ -36,6 +36,7 @@ final class SharedInstallation {
     private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(10);
     private static SharedInstallation started;
     private static boolean wantsStrictIam;
+    private static int workers = 2;
 
     final GantryScript gantry;
     private final int port = TestPorts.reserve(PORTS);
@@ -55,7 +56,7 @@ final class SharedInstallation {
         updateIamSetting();
         gantry = GantryScript.packed(directory, directory.resolve("home"), settings);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
-        Result up = gantry.run("quickstart", "--port", String.valueOf(port));
+        Result up = gantry.run("quickstart", "--port", String.valueOf(port), "--workers", String.valueOf(workers));
         assertThat(up.code()).as(up.output()).isZero();
         try (var in = Files.newBufferedReader(gantry.home().resolve("data/n1/root-credentials"))) {
             credentials.load(in);
@@ -70,6 +71,12 @@ final class SharedInstallation {
             assertThat(restart.code()).as(restart.output()).isZero();
         }
         return started;
+    }
+
+    /** For a suite of its own, before the first {@link #get}. */
+    static synchronized void useWorkers(int count) {
+        assertThat(started).as("an installation that has started").isNull();
+        workers = count;
     }
 
     /** Takes effect at the next {@link #get}, so that consecutive strict tests share one restart. */

@@ -71,6 +71,7 @@ import io.gantry.control.services.elb.core.S3AccessLogs;
 import io.gantry.control.services.engines.EnginesModule;
 import io.gantry.control.services.engines.ManagedResourceGuard;
 import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.ServerOwner;
 import io.gantry.control.services.eventbridge.EventBridgeModule;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.invoke.TargetDefinitions;
@@ -116,6 +117,9 @@ import java.util.stream.Stream;
 
 /** Lists the services. A new service adds its state and its module here, and nowhere else. */
 public final class Modules implements Schema.Source {
+
+    static final List<ServerOwner> SERVER_OWNERS = List.of(new DatabaseLifecycle(), new CacheState());
+
     @Override
     public void declare(Schema.Builder schema) {
         ResourceCommands.declare(schema);
@@ -226,12 +230,7 @@ public final class Modules implements Schema.Source {
         return Stream.of(
                 new RdsModule(node, tasks, choices.dnsDomain()),
                 new ElastiCacheModule(node, choices.dnsDomain()),
-                new EnginesModule(
-                        node,
-                        tasks,
-                        choices.tls(),
-                        choices.engines().images(),
-                        List.of(new DatabaseLifecycle(), new CacheState())),
+                new EnginesModule(node, tasks, choices.tls(), choices.engines().images(), SERVER_OWNERS),
                 new SqsModule(node, tasks, choices.engines()),
                 new LambdaModule(
                         node,

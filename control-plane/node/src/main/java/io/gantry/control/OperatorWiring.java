@@ -2,6 +2,8 @@ package io.gantry.control;
 
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.admin.Advise;
+import io.gantry.control.admin.DrainReport;
+import io.gantry.control.admin.DrainStatus;
 import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
@@ -31,6 +33,7 @@ import io.gantry.control.operator.SensitiveCall;
 import io.gantry.control.peer.EventPeers;
 import io.gantry.control.peer.KeyPeers;
 import io.gantry.control.security.TlsCalls;
+import io.gantry.control.services.engines.plan.ServerDrains;
 import io.gantry.control.status.FindingCalls;
 import io.gantry.control.status.HeadroomCalls;
 import io.gantry.control.status.NodeHeadroom;
@@ -54,7 +57,10 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
-        calls.put("plan", new RegionalCall(raft, commands, (own, _) -> new PlanCall(own, context.ids(), random)));
+        var drains = new DrainReport(new ServerDrains(Modules.SERVER_OWNERS), random);
+        calls.put("plan", new RegionalCall(raft, commands, (own, _) -> new PlanCall(own, context.ids(), drains)));
+        calls.put("drain-status", new RegionalCall(raft, commands, (own, _) -> new DrainStatus(own, drains)));
+        calls.put("own-drain-status", new DrainStatus(raft, drains).own());
         calls.put("interrupt", new RegionalCall(raft, commands, (_, own) -> new InterruptWorker(own)));
         calls.put("drain", new RegionalCall(raft, commands, (_, own) -> new DrainWorker(own)));
         calls.putAll(new KeyCalls(raft, commands, random).byName());

@@ -1,7 +1,6 @@
 package io.gantry.launcher.admin;
 
 import io.gantry.launcher.client.ApiClient;
-import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.client.Finder;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.options.RemoteOptions;
@@ -10,29 +9,28 @@ import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.TerminalText;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import software.amazon.awssdk.services.ecs.model.ContainerInstance;
 import software.amazon.awssdk.services.ecs.model.ContainerInstanceStatus;
-import software.amazon.awssdk.services.ecs.model.DesiredStatus;
 import software.amazon.awssdk.services.ecs.model.Failure;
-import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
-import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateContainerInstancesStateResponse;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Has the services leave a worker. */
+/** Moves everything off a worker. */
 @Command(
         name = "drain",
         description = {
-            "Move service tasks off a worker.",
-            "Sets the worker to DRAINING: it gets no new tasks, and services replace its tasks. Standalone tasks run until they exit, are stopped, or reach the --deadline."
+            "Move everything off a worker.",
+            "Sets the worker to DRAINING: it gets no new tasks, and its services, databases, caches, queues, functions, load balancers and volumes move. Nothing stops until its replacement has a place. Standalone tasks run until they exit, are stopped, or reach the --deadline."
         })
 public final class DrainCommand implements Callable<Integer> {
     private static final long STEP_MILLIS = 500;
@@ -58,7 +56,7 @@ public final class DrainCommand implements Callable<Integer> {
             description = "maximum rate at which service tasks move, such as 1/30s")
     private String pace = "";
 
-    @Option(names = "--wait", description = "wait until the worker has no service tasks")
+    @Option(names = "--wait", description = "wait until the machine can be switched off, and show what is left")
     private boolean wait;
 
     @Option(
@@ -66,6 +64,8 @@ public final class DrainCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description = "maximum time to wait (default: ${DEFAULT-VALUE})")
     private int timeoutSeconds = 900;
+
+    private boolean seesAll = true;
 
     @Override
     public Integer call() {
@@ -77,25 +77,31 @@ public final class DrainCommand implements Callable<Integer> {
             throw new io.gantry.launcher.text.Failure("--undo goes without --deadline and --pace.");
         }
         Remote plane = remote.open();
-        ClusterReader reader = plane.reader();
-        ContainerInstance worker = new Finder(reader, remote.cluster()).worker(name);
+        ContainerInstance worker = new Finder(plane.reader(), remote.cluster()).worker(name);
         if (planned) {
             plan(plane.api(), worker);
         } else {
+            if (!undo && !worker.status().equals("DRAINING")) {
+                begin(plane.api(), worker);
+            }
             set(plane.api(), worker, undo ? ContainerInstanceStatus.ACTIVE : ContainerInstanceStatus.DRAINING);
         }
-        return wait ? await(reader, worker) : 0;
+        return wait ? await(plane, worker) : 0;
+    }
+
+    /** A caller who is not an operator drains as ECS's API does. */
+    private static void begin(ApiClient api, ContainerInstance worker) {
+        try {
+            api.operate("drain", request(worker));
+        } catch (ApiClient.RefusedException refused) {
+            System.out.printf(
+                    "Services stop tasks as far as their minimumHealthyPercent allows. %s%n",
+                    TerminalText.line(String.valueOf(refused.getMessage())));
+        }
     }
 
     private void plan(ApiClient api, ContainerInstance worker) {
-        String arn = worker.containerInstanceArn();
-        api.operate(
-                "drain",
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("worker", arn.substring(arn.lastIndexOf('/') + 1))
-                        .put("deadline", deadline)
-                        .put("pace", pace));
+        api.operate("drain", request(worker).put("deadline", deadline).put("pace", pace));
         System.out.printf(
                 "%s is DRAINING%s%s.%n",
                 TerminalText.line(ShortText.name(worker)),
@@ -119,51 +125,59 @@ public final class DrainCommand implements Callable<Integer> {
         System.out.printf("%s is %s.%n", TerminalText.line(ShortText.name(worker)), status);
     }
 
-    private int await(ClusterReader reader, ContainerInstance worker) {
+    private int await(Remote plane, ContainerInstance worker) {
         long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         var progress = new Progress(System.out);
-        long before = -1;
+        List<String> before = List.of();
         while (true) {
-            List<Task> there = tasks(reader, worker);
-            long left = ofServices(there);
-            if (left != before) {
-                progress.done("tasks of services on it: " + left);
-                before = left;
-            }
-            if (left == 0) {
-                long others = there.size();
-                if (others > 0) {
-                    System.out.printf("Tasks of no service that run on: %d%n", others);
-                }
+            List<String> left = left(plane, worker);
+            if (left.isEmpty()) {
+                progress.done(
+                        seesAll
+                                ? "%s is drained, and can be switched off"
+                                        .formatted(TerminalText.line(ShortText.name(worker)))
+                                : "no task of this account and region is left");
                 return 0;
             }
+            left.stream().filter(Predicate.not(before::contains)).forEach(progress::done);
+            before = left;
             if (System.nanoTime() > end) {
                 throw new io.gantry.launcher.text.Failure(
-                        "After %d s there are still %d tasks of services on it; it stays DRAINING."
-                                .formatted(timeoutSeconds, left));
+                        "After %d s the worker is not drained, and it stays DRAINING. Add a worker, or stop what is left with --deadline:%n  %s"
+                                .formatted(timeoutSeconds, String.join(System.lineSeparator() + "  ", left)));
             }
             Patience.rest(STEP_MILLIS);
         }
     }
 
-    public static long ofServices(List<Task> tasks) {
-        return tasks.stream()
-                .filter(task -> String.valueOf(task.group()).startsWith("service:"))
-                .count();
+    /** Callers who are not operators, and those of older nodes, learn only what ECS's API tells. */
+    private List<String> left(Remote plane, ContainerInstance worker) {
+        if (seesAll) {
+            try {
+                JsonNode reply = plane.api().operate("drain-status", request(worker));
+                requireDraining(reply.path("status").asString());
+                return DrainProgress.sentences(reply);
+            } catch (ApiClient.RefusedException refused) {
+                seesAll = false;
+                System.out.printf(
+                        "Volumes, load balancers and other accounts and regions are not checked. %s%n",
+                        TerminalText.line(String.valueOf(refused.getMessage())));
+            }
+        }
+        ContainerInstance now = new Finder(plane.reader(), remote.cluster()).worker(worker.containerInstanceArn());
+        requireDraining(now.status());
+        int tasks = now.runningTasksCount() + now.pendingTasksCount();
+        return tasks == 0 ? List.of() : List.of("%d tasks are left.".formatted(tasks));
     }
 
-    private List<Task> tasks(ClusterReader reader, ContainerInstance worker) {
-        var alive = new ArrayList<Task>();
-        for (DesiredStatus desired : List.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)) {
-            var request = ListTasksRequest.builder()
-                    .cluster(remote.cluster())
-                    .containerInstance(worker.containerInstanceArn())
-                    .desiredStatus(desired)
-                    .build();
-            reader.listedTasks(remote.cluster(), request).stream()
-                    .filter(task -> !"STOPPED".equals(task.lastStatus()))
-                    .forEach(alive::add);
+    private static void requireDraining(String status) {
+        if (!status.equals("DRAINING")) {
+            throw new io.gantry.launcher.text.Failure("The drain has ended: the worker is %s.".formatted(status));
         }
-        return alive;
+    }
+
+    private static ObjectNode request(ContainerInstance worker) {
+        String arn = worker.containerInstanceArn();
+        return JsonNodeFactory.instance.objectNode().put("worker", arn.substring(arn.lastIndexOf('/') + 1));
     }
 }

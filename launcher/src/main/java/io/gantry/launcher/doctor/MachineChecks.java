@@ -6,11 +6,11 @@ import io.gantry.common.doctor.Diagnosis;
 import io.gantry.common.doctor.Finding;
 import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.doctor.TcpProbes;
-import io.gantry.common.http.CaBundle;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.client.NodeClients;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.LocalProcess;
@@ -23,13 +23,10 @@ import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.doctor.DiskChecks;
 import io.gantry.worker.doctor.HostChecks;
 import io.gantry.worker.network.NetworkSettings;
-import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -38,11 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the checks for what a machine has, and adds what other machines have found about it. */
 final class MachineChecks {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
     private final List<String> subjects = new ArrayList<>();
     private final Set<Finding> findings = new LinkedHashSet<>();
@@ -104,7 +99,7 @@ final class MachineChecks {
         add(DiskChecks.fsync(data, DiskChecks.MAX_NODE_FSYNC), HostCheck.FSYNC);
         TlsFiles tls = TlsFiles.in(data);
         boolean secure = tls.readMode().connectsWithTls();
-        ApiClient api = client(
+        ApiClient api = NodeClients.of(
                 List.of(URI.create("%s://%s:%d"
                         .formatted(
                                 secure ? "https" : "http",
@@ -125,12 +120,7 @@ final class MachineChecks {
         TcpProbes.missed(host.apiProbes(), TcpProbes::connects)
                 .forEach(probe -> findings.add(HostCheck.unreachable(probe)));
         ranHere.add(HostCheck.NODES.id());
-        AccessKey key = config.accessKey();
-        ApiClient api = client(
-                host.nodes(),
-                config.caFile(),
-                key == null ? Credentials.read(config.credentialsFile()) : new Credentials(key.id(), key.secret()),
-                config.region());
+        ApiClient api = NodeClients.of(config);
         askNodes(
                 () -> {
                     long askedMillis = System.currentTimeMillis();
@@ -153,17 +143,6 @@ final class MachineChecks {
                 && findings.stream().noneMatch(each -> each.check().equals(HostCheck.ENGINE.id()))) {
             add(List.of(), HostCheck.REGISTRY);
         }
-    }
-
-    private static ApiClient client(List<URI> nodes, @Nullable Path caFile, @Nullable Credentials key, String region)
-            throws IOException {
-        HttpClient http = CaBundle.read(caFile)
-                .configure(HttpClient.newBuilder())
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
-        // The node's answer to an unknown key becomes the finding.
-        return new ApiClient(http, nodes, key == null ? new Credentials("none", "none") : key, region);
     }
 
     /** What the worker has reported of the checks that ran here is older, and left out. */

@@ -2,8 +2,10 @@ package io.gantry.launcher.host;
 
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.JoinToken;
+import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Membership;
+import io.gantry.launcher.client.NodeClients;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.ContainerEngine;
@@ -24,6 +26,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 
 /** Undoes {@code init} and {@code join} on this machine, and deletes no data. */
 @Command(
@@ -79,7 +84,16 @@ public final class LeaveCommand implements Callable<Integer> {
         }
     }
 
-    /** Without --force, fails if the worker has tasks or volumes. */
+    /** Missing if no node tells, as for a revoked key. */
+    private static JsonNode drainStatus(WorkerConfig config) throws IOException {
+        try {
+            return NodeClients.of(config).operate("own-drain-status", JsonNodeFactory.instance.objectNode());
+        } catch (Failure | ApiClient.RefusedException unknown) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Without --force, fails if the worker has something that a drain would wait for. */
     private Leftovers leftovers(HostFiles files) throws IOException {
         WorkerConfig config = NodeSettings.readWorker(files.config(Kind.WORKER));
         Leftovers tasks = Leftovers.of(config);
@@ -100,10 +114,15 @@ public final class LeaveCommand implements Callable<Integer> {
                     "The worker runs %d containers. Move its tasks with \"gantry drain\", or stop them with --force."
                             .formatted(running));
         }
-        List<String> volumes = VolumeStore.volumeIds(config.volumes().directory());
-        if (!volumes.isEmpty()) {
+        JsonNode drain = drainStatus(config);
+        if (drain.path("leftCount").asInt(0) > 0) {
             throw new Failure(
-                    "The worker holds the volumes %s. Wait until they have moved, or snapshot and delete them, or use --force."
+                    "The worker still has tasks, load balancers or volumes that are in no snapshot. Move them with \"gantry drain --wait\", or use --force.");
+        }
+        List<String> volumes = VolumeStore.volumeIds(config.volumes().directory());
+        if (!volumes.isEmpty() && !drain.path("status").asString("").equals("DRAINING")) {
+            throw new Failure(
+                    "The worker holds the volumes %s. Move them with \"gantry drain --wait\", or snapshot and delete them, or use --force."
                             .formatted(String.join(", ", volumes)));
         }
         return tasks;

@@ -1,11 +1,13 @@
 package io.gantry.launcher.planning;
 
+import io.gantry.launcher.admin.DrainProgress;
 import io.gantry.launcher.client.Finder;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Table;
 import io.gantry.launcher.text.TerminalText;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,8 @@ public final class PlanCommand implements Runnable {
 
     /** What happens in each round. */
     public static String text(JsonNode answer, Map<String, String> names) {
-        if (answer.path("steps").isEmpty()) {
+        List<String> left = DrainProgress.sentences(answer);
+        if (answer.path("steps").isEmpty() && left.isEmpty()) {
             return "Nothing would happen.%n".formatted();
         }
         var table = new Table("AFTER", "WHAT", "GROUP", "DEFINITION", "WORKER");
@@ -66,6 +69,10 @@ public final class PlanCommand implements Runnable {
                         .formatted(step.path("afterSeconds").asLong(), TerminalText.line(event.asString())));
             }
         }
+        if (!left.isEmpty()) {
+            text.append("The drain would not finish:%n".formatted());
+            left.forEach(line -> text.append("  %s%n".formatted(line)));
+        }
         if (!answer.path("settled").asBoolean()) {
             text.append("It would not have come to an end by then.%n".formatted());
         }
@@ -78,7 +85,7 @@ public final class PlanCommand implements Runnable {
             table.row(
                     after,
                     what,
-                    task.path("group").asString(),
+                    task.path("name").asString(task.path("group").asString()),
                     task.path("definition").asString(),
                     names.getOrDefault(worker, worker));
         }
@@ -151,7 +158,7 @@ public final class PlanCommand implements Runnable {
     @Command(
             name = "drain",
             mixinStandardHelpOptions = true,
-            description = "Preview where a worker's service tasks would move.")
+            description = "Preview where a worker's tasks would move, and what would stay.")
     static final class Drain implements Callable<Integer> {
         @Mixin
         private final JsonOption json = new JsonOption();

@@ -2,7 +2,6 @@ package io.gantry.launcher.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.launcher.admin.DrainCommand;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -115,12 +114,6 @@ final class TimelineTest {
                 .matches("00aa11 +web:3 +service:web +STOPPED +STOPPED +- +w1 +1 min 0 s +Essential"
                         + " container in task exited");
         assertThat(TaskTables.containers(there).toString()).containsPattern("web +STOPPED +- +3 ");
-    }
-
-    @Test
-    void onlyTasksOfServicesAreWaitedFor() {
-        Task single = STOPPED.toBuilder().group("family:web").build();
-        assertThat(DrainCommand.ofServices(List.of(single, STOPPED, single))).isEqualTo(1);
     }
 
     @Test

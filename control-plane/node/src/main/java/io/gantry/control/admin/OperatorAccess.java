@@ -36,8 +36,8 @@ public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog) implemen
                     case "status" -> _ -> List.of(Permission.of("ecs:DescribeClusters", Permission.ANY_RESOURCE));
                     // A link grants only what its creator's key does.
                     case "console-link" -> _ -> List.of();
-                    // It tells a worker only about itself.
-                    case "own-findings" -> _ -> List.of();
+                    // They tell a worker only about itself.
+                    case "own-findings", "own-drain-status" -> _ -> List.of();
                     default -> null;
                 });
     }

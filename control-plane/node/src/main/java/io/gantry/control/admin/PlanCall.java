@@ -1,24 +1,26 @@
 package io.gantry.control.admin;
 
 import io.gantry.common.model.IdSource;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
-import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.dryrun.DryRun;
 import io.gantry.control.services.ecs.core.dryrun.DryRun.Step;
+import io.gantry.control.services.ecs.core.reconcile.DrainItem;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Family;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
-import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
-import java.util.random.RandomGenerator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * What would happen if a service were updated ({@code action} update-service, with {@code service} and what is to
  * change) or a worker drained (drain, with {@code worker}), in rounds ({@code steps}). Nothing is done.
  */
-public record PlanCall(Replica replica, IdSource ids, RandomGenerator random) implements OperatorCall {
+public record PlanCall(Replica replica, IdSource ids, DrainReport drains) implements OperatorCall {
     private static final int MAX_BAKE_MINUTES = 1_440;
     private static final int MOST_TASKS = 5_000;
     private static final int MOST_PERCENT = 10_000;
@@ -38,18 +40,27 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random) im
     @Override
     public JsonNode answer(JsonNode request) {
         Subjects subjects = Subjects.of(replica, request);
-        Command command = switch (request.path("action").asString("")) {
-            case "update-service" -> update(subjects, request);
+        State state = subjects.state().state();
+        return switch (request.path("action").asString("")) {
+            case "update-service" ->
+                page(state, DryRun.of(subjects.state(), update(subjects, request), ids, drains.random()));
             case "drain" ->
-                new InstanceCommand.SetWorkerStatus(
-                        List.of(subjects.worker(request.path("worker").asString(""))), Worker.Status.DRAINING);
+                drain(subjects.state(), subjects.worker(request.path("worker").asString("")));
             default -> throw OperatorRefused.invalid("'action' must be update-service or drain.");
         };
-        DryRun.Result result = DryRun.of(subjects.state(), command, ids, random);
-        if (result.reply() instanceof Reply.Refused refused) {
-            throw OperatorRefused.conflict(refused.message());
-        }
-        return page(result);
+    }
+
+    /** Also lists what would stay on the worker. */
+    private JsonNode drain(ClusterState state, WorkerId worker) {
+        DryRun.Result result = DryRun.ofDrain(
+                state, worker, each -> drains.servers().simulate(each, ids::deployment), ids, drains.random());
+        State after = result.after().state();
+        return drains.addTo(
+                page(after, result),
+                after,
+                DrainItem.on(after, worker, drains.random()).stream()
+                        .filter(DrainItem::blocked)
+                        .toList());
     }
 
     private Command update(Subjects subjects, JsonNode request) {
@@ -136,27 +147,35 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random) im
         return key;
     }
 
-    private static JsonNode page(DryRun.Result result) {
+    private ObjectNode page(State root, DryRun.Result result) {
+        if (result.reply() instanceof Reply.Refused refused) {
+            throw OperatorRefused.conflict(refused.message());
+        }
         ObjectNode page = JsonMapper.shared().createObjectNode();
         page.put("settled", result.settled());
         ArrayNode steps = page.putArray("steps");
         for (Step step : result.steps()) {
             ObjectNode row = steps.addObject();
             row.put("afterSeconds", step.afterMillis() / 1000);
-            tasks(row.putArray("started"), step.started());
-            tasks(row.putArray("stopped"), step.stopped());
+            Function<Task, @Nullable String> names = drains.names(root, step.region());
+            tasks(row.putArray("started"), step.started(), names);
+            tasks(row.putArray("stopped"), step.stopped(), names);
             step.events().forEach(row.putArray("events")::add);
         }
         return page;
     }
 
-    private static void tasks(ArrayNode rows, List<Task> tasks) {
+    private static void tasks(ArrayNode rows, List<Task> tasks, Function<Task, @Nullable String> names) {
         for (Task task : tasks) {
-            rows.addObject()
+            ObjectNode row = rows.addObject()
                     .put("group", task.group())
                     .put("definition", task.taskDefinition().toString())
                     .put("worker", task.worker().toString())
                     .put("task", task.id().toString());
+            String name = names.apply(task);
+            if (name != null) {
+                row.put("name", name);
+            }
         }
     }
 }

@@ -33,6 +33,7 @@ public record Console(
                     "why",
                     "plan",
                     "drain",
+                    "drain-status",
                     "interrupt",
                     "audit",
                     "events",

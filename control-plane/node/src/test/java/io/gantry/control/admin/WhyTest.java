@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
+import io.gantry.control.services.engines.plan.ServerDrains;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -39,7 +40,8 @@ class WhyTest {
     }
 
     private JsonNode foresee(ObjectNode request) {
-        return new PlanCall(new Copy(fixture), fixture.ids, new Random(1)).answer(request);
+        return new PlanCall(new Copy(fixture), fixture.ids, new DrainReport(new ServerDrains(List.of()), new Random(1)))
+                .answer(request);
     }
 
     @Test

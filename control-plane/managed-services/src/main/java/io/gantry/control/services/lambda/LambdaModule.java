@@ -20,6 +20,7 @@ import io.gantry.control.services.lambda.api.LambdaResources;
 import io.gantry.control.services.lambda.api.MappingApi;
 import io.gantry.control.services.lambda.api.PermissionApi;
 import io.gantry.control.services.lambda.controller.EnvironmentCleanup;
+import io.gantry.control.services.lambda.controller.EnvironmentDrain;
 import io.gantry.control.services.lambda.controller.EventLoop;
 import io.gantry.control.services.lambda.controller.QueuePollers;
 import io.gantry.control.services.lambda.core.LambdaState;
@@ -68,7 +69,8 @@ public record LambdaModule(
         return List.of(
                 EventLoop.controller(node),
                 QueuePollers.controller(node, filters),
-                EnvironmentCleanup.controller(node));
+                EnvironmentCleanup.controller(node),
+                EnvironmentDrain.controller(node, tasks));
     }
 
     @Override

@@ -3,11 +3,15 @@ package io.gantry.control.services.autoscaling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.cloudformation.types.TestStack;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.NamedAttribute;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
+import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +30,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 /** Launch configurations, weights, hooks, policies and single instances. */
+@SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
 final class Ec2CapacityTest {
     private final GroupFixture f = new GroupFixture();
     private final CloudWatchClient metrics = f.node.client(CloudWatchClient.builder());
@@ -111,6 +116,42 @@ final class Ec2CapacityTest {
         assertThat(f.states()).containsExactly("Terminating:Wait");
         f.pass(20);
         assertThat(f.running).isEmpty();
+    }
+
+    @Test
+    void aScaleInKeepsATaskWithAVolumeForHalfTheHooksTimeoutAndThenStopsIt() {
+        f.create(r -> r.desiredCapacity(1));
+        f.join();
+        WorkerId worker = f.joined.values().iterator().next();
+        f.node.submit(new InstanceCommand.PutAttributes(List.of(
+                new InstanceCommand.NamedAttribute(worker, "gantry.capability.ebs", ""),
+                new InstanceCommand.NamedAttribute(worker, "gantry.capability.restic", ""))));
+        f.scaling.putLifecycleHook(r -> r.autoScalingGroupName("g")
+                .lifecycleHookName("drain")
+                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING")
+                .heartbeatTimeout(120));
+        f.ecs.registerTaskDefinition(r -> r.family("db")
+                .volumes(v -> v.name("data").configuredAtLaunch(true))
+                .containerDefinitions(c -> c.name("db").image("db").memory(64)));
+        f.ecs.createService(r -> r.cluster("blue")
+                .serviceName("db")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .tags(t -> t.key("gantry:volume").value("keep"))
+                .volumeConfigurations(v -> v.name("data")
+                        .managedEBSVolume(ebs -> ebs.roleArn("volumes").sizeInGiB(1))));
+        f.pass(2);
+        TaskId task = f.node.log.ecs().aliveOn(worker).findFirst().orElseThrow().id();
+        f.node.submit(new TaskCommand.ObserveTasks(
+                List.of(new TaskCommand.Observation(task, Status.RUNNING, null, List.of(), 0, 0, 0))));
+
+        f.scaling.setDesiredCapacity(r -> r.autoScalingGroupName("g").desiredCapacity(0));
+        f.pass(50);
+        assertThat(f.node.log.ecs().tasks().get(task).wanted()).isTrue();
+
+        f.pass(20);
+        assertThat(f.node.log.ecs().tasks().get(task).stoppedReason()).contains("volume is saved");
+        assertThat(f.states()).containsExactly("Terminating:Wait");
     }
 
     private String runTask() {

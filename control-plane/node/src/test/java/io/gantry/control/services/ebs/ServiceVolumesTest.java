@@ -168,7 +168,7 @@ class ServiceVolumesTest extends EbsFixture {
         pass(15);
         assertThat(Volumes.unsavedOn(node.log.state(), old.id))
                 .as("it holds up a scale-in")
-                .isOne();
+                .hasSize(1);
         assertThat(next.disk).isEmpty();
         assertThat(events()).anyMatch(each -> each.contains("final snapshot, which has failed: the store is full"));
         old.failsJobs = false;
@@ -185,7 +185,11 @@ class ServiceVolumesTest extends EbsFixture {
         createKeeping();
         setStatus(worker, "DRAINING");
         pass(30);
-        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).isZero();
+        assertThat(service().runningCount()).isOne();
+        assertThat(events().getFirst()).contains("keeps running on the draining");
+        ecs.stopTask(r -> r.task(ecs.listTasks().taskArns().getFirst()));
+        pass(30);
+        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).isEmpty();
         setStatus(worker, "ACTIVE");
         pass(10);
         assertThat(worker.disk.values()).containsExactly("xx");

@@ -236,7 +236,7 @@ class VolumesTest extends EbsFixture {
         ecs.stopTask(r -> r.task(task));
         pass(5);
         assertThat(volumes()).isEmpty();
-        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).isOne();
+        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).hasSize(1);
 
         worker.holdsJobs = false;
         worker.crash();
@@ -244,7 +244,7 @@ class VolumesTest extends EbsFixture {
         pass(5);
         assertThat(ec2.describeSnapshots().snapshots().getFirst().stateAsString())
                 .isEqualTo("completed");
-        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).isZero();
+        assertThat(Volumes.unsavedOn(node.log.state(), worker.id)).isEmpty();
     }
 
     @Test

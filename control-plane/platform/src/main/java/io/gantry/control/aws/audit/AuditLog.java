@@ -40,6 +40,8 @@ public final class AuditLog implements AutoCloseable {
             "node-headroom",
             "findings",
             "own-findings",
+            "drain-status",
+            "own-drain-status",
             "node-findings",
             "why",
             "advise",

@@ -107,10 +107,9 @@ final class BalancerPlanner {
             return null;
         }
         LoadBalancer balancer = row.model().balancer();
-        List<Host> hosts = keptHosts(state, placement);
-        if (hasFreeAddress(state, balancer)) {
-            hosts.addAll(newHosts(placement));
-        }
+        List<Host> added = hasFreeAddress(state, balancer) ? newHosts(placement) : List.of();
+        List<Host> hosts = keptHosts(state, placement, added.size());
+        hosts.addAll(added);
         boolean unchanged = hosts.equals(placement.nodes().stream()
                         .map(balancerNode -> host(balancerNode, balancerNode.retired()))
                         .toList())
@@ -119,8 +118,12 @@ final class BalancerPlanner {
         return unchanged ? null : new BalancerNodes.Place(placement.balancerArn(), hosts);
     }
 
-    /** A balancer node is retired only once enough others serve. */
-    private List<Host> keptHosts(State state, Placement placement) {
+    /** A balancer node is retired only once enough others serve: for a draining worker, as many as there can be. */
+    private List<Host> keptHosts(State state, Placement placement, int added) {
+        long possible = added
+                + placement.nodes().stream()
+                        .filter(balancerNode -> isWanted(placement, balancerNode))
+                        .count();
         List<Node> serving = placement.nodes().stream()
                 .filter(balancerNode -> isWanted(placement, balancerNode) && BalancerNodes.serves(state, balancerNode))
                 .limit(NODES_PER_BALANCER)
@@ -130,7 +133,11 @@ final class BalancerPlanner {
             boolean expired = balancerNode.retired() && nowMillis >= balancerNode.retiredAtMillis() + RETIRE_MILLIS;
             Worker worker = workerOf(placement, balancerNode);
             if (worker != null && !expired) {
-                int enough = HostGuarantees.rejectsBalancers(root.policy(), worker) ? 1 : NODES_PER_BALANCER;
+                int enough = HostGuarantees.rejectsBalancers(root.policy(), worker)
+                        ? 1
+                        : worker.status() == Worker.Status.DRAINING
+                                ? Math.clamp(possible, 1, NODES_PER_BALANCER)
+                                : NODES_PER_BALANCER;
                 boolean replaced = serving.size() >= enough && !serving.contains(balancerNode);
                 hosts.add(host(balancerNode, balancerNode.retired() || replaced));
             }

@@ -53,7 +53,7 @@ public final class ManagedScalingStep implements RegionLoop.Step {
         for (Resource<StoredGroup> row :
                 AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
             GroupWorkers workers = GroupWorkers.of(scope.state(), row.model());
-            commands.addAll(workers.commands());
+            commands.addAll(workers.commands(now));
             CapacityProvider provider = workers.provider();
             if (provider == null || row.model().deleting() || !hasManagedScaling(provider)) {
                 continue;

@@ -31,7 +31,7 @@ public record GroupAutomation(List<LifecycleHook> hooks, List<ScalingPolicy> pol
     }
 
     /** How long hooks let a machine drain before it is terminated. */
-    long drainMillis() {
+    public long drainMillis() {
         return hooks.stream()
                 .filter(hook -> TERMINATING.equals(hook.lifecycleTransition()))
                 .mapToLong(hook -> hook.heartbeatTimeout() * 1_000L)

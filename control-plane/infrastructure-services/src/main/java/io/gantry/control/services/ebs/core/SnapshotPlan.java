@@ -71,9 +71,7 @@ public final class SnapshotPlan {
                         && row.model().copy() != null
                         && hosts.isLost(view, row.model().copy().worker()))
                 .forEach(row -> commands.add(new Snapshots.End(row.id(), null, "The worker of the volume is lost.")));
-        VOLUMES.list(view, "")
-                .filter(row -> needsFinalSnapshot(row.model()))
-                .forEach(row -> commands.add(finalSnapshot(row, random)));
+        finalSnapshots(random).forEach(commands::add);
         List<Resource<Garbage>> garbage = GARBAGE.list(view, "")
                 .filter(row -> !used.contains(row.model().data())
                         && usesRepository(row.model().data().repository()))
@@ -91,6 +89,12 @@ public final class SnapshotPlan {
             }
         }
         return commands;
+    }
+
+    public Stream<Command> finalSnapshots(RandomGenerator random) {
+        return VOLUMES.list(view, "")
+                .filter(row -> needsFinalSnapshot(row.model()))
+                .map(row -> finalSnapshot(row, random));
     }
 
     /** A volume can leave a draining worker only through a snapshot that has all of its writes. */

@@ -126,16 +126,20 @@ public final class Volumes {
         return Reply.DONE;
     }
 
-    /** Counts the pending snapshots on a worker, and its detached volumes whose latest writes are in no snapshot. */
-    public static long unsavedOn(View view, WorkerId worker) {
-        long volumes = EbsState.copiesOn(view, worker)
+    /** The ids of a worker's volumes with a pending snapshot, or detached with their latest writes in no snapshot. */
+    public static List<String> unsavedOn(View view, WorkerId worker) {
+        Stream<String> detached = EbsState.copiesOn(view, worker)
                 .filter(copy -> copy.role() == Role.CURRENT)
-                .map(copy -> VOLUMES.find(view, copy.key().volumeId()))
-                .flatMap(row -> row == null ? Stream.<EbsVolume>empty() : Stream.of(row.model()))
-                .filter(volume -> !volume.attached() && !volume.inError())
-                .filter(volume -> !Snapshots.isSaved(view, volume))
-                .count();
-        return volumes + EbsState.pendingOn(view, worker).count();
+                .flatMap(copy -> Stream.ofNullable(VOLUMES.find(view, copy.key().volumeId())))
+                .filter(row -> !row.model().attached() && !row.model().inError())
+                .filter(row -> !Snapshots.isSaved(view, row.model()))
+                .map(Resource::id);
+        return Stream.concat(
+                        detached,
+                        EbsState.pendingOn(view, worker)
+                                .map(row -> row.model().spec().volumeId()))
+                .distinct()
+                .toList();
     }
 
     /** Removes the copies on a container instance that can never connect again. */

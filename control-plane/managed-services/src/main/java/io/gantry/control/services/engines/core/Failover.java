@@ -26,7 +26,7 @@ public final class Failover {
     /**
      * The roles after a round.
      *
-     * @param forced whether a user has asked for a failover
+     * @param forced whether a user or a drain has asked for a failover
      * @param standbyLost whether the standby must be replaced
      */
     public static Roles next(

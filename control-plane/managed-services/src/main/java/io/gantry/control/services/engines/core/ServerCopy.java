@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /** One copy of a server's data in a state: its volume, service and task. */
 public record ServerCopy(State state, String serverId, int number) {
+    /** The attribute of workers. */
+    public static final String ARCHITECTURE = "ecs.cpu-architecture";
+
+    /** The tag of volumes and snapshots that names the CPU architecture whose engine wrote their data. */
+    public static final String ARCHITECTURE_TAG = "aws:gantry:cpu-architecture";
+
     public ServiceKey key() {
         return new ServiceKey(ManagedTasks.CLUSTER, serverId + '-' + number);
     }
@@ -30,6 +36,12 @@ public record ServerCopy(State state, String serverId, int number) {
     public @Nullable EbsVolume volume() {
         Resource<EbsVolume> row = EbsState.VOLUMES.find(state, volumeId());
         return row == null ? null : row.model();
+    }
+
+    /** Null until its data has been on a worker. */
+    public @Nullable String architecture() {
+        Resource<EbsVolume> row = EbsState.VOLUMES.find(state, volumeId());
+        return row == null ? null : row.tags().get(ARCHITECTURE_TAG);
     }
 
     /** Null unless it is active. */

@@ -1,25 +1,18 @@
 package io.gantry.control.services.engines.plan;
 
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Engine;
-import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
-import io.gantry.control.services.engines.core.ServerView;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
-import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
-import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.SystemControl;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
-/** Describes the task definition and the services of a server. */
+/** Describes the task definition of a server. */
 final class EngineTasks {
-    private static final String VOLUME = "data";
+    static final String VOLUME = "data";
     private static final String DIGEST_LABEL = "gantry.settings";
     private static final int STOP_SECONDS = 600;
 
@@ -90,30 +83,6 @@ final class EngineTasks {
                 .memory(Integer.toString(spec.size().memoryMib()))
                 .containerDefinitions(container.build())
                 .volumes(Volume.builder().name(VOLUME).configuredAtLaunch(true).build())
-                .build();
-    }
-
-    /** The task starts without the user's security groups, so that a change of them needs no new task. */
-    static CreateServiceRequest service(ServerView view, ServerCopy member) {
-        Worker avoided = member.number() == view.server().roles().primary()
-                ? null
-                : view.primary().worker();
-        String constraint = "attribute:%s == enforced".formatted(VpcNetwork.MODE_ATTRIBUTE)
-                + (avoided == null ? "" : " and ec2InstanceId != " + avoided.instanceId());
-        return CreateServiceRequest.builder()
-                .placementConstraints(PlacementConstraint.builder()
-                        .type("memberOf")
-                        .expression(constraint)
-                        .build())
-                .networkConfiguration(network -> network.awsvpcConfiguration(
-                        vpc -> vpc.subnets(view.spec().network().subnets())
-                                .securityGroups(view.ownGroup())
-                                .assignPublicIp("DISABLED")))
-                .volumeConfigurations(ServiceVolumeConfiguration.builder()
-                        .name(VOLUME)
-                        .managedEBSVolume(volume -> volume.roleArn("AWSServiceRoleForRDS")
-                                .encrypted(view.spec().storage().encrypted()))
-                        .build())
                 .build();
     }
 }

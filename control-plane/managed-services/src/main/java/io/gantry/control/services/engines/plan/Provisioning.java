@@ -22,6 +22,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.ServerCopy;
@@ -162,7 +163,7 @@ public final class Provisioning {
         Service service = member.service();
         EbsVolume volume = member.volume();
         int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
-        var wanted = ManagedServices.spec(ecs, EngineTasks.service(view, member), definition);
+        var wanted = ManagedServices.spec(ecs, EngineServices.of(view, member), definition);
         if (service == null) {
             commands.add(new ServiceCommand.CreateService(
                     member.key(),
@@ -200,6 +201,9 @@ public final class Provisioning {
                     volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
         }
         secure(member);
+        if (spec.version().engine() != Engine.VALKEY) {
+            ServerCopyPlans.recordArchitecture(member).ifPresent(commands::add);
+        }
         commands.addAll(ServerCopyPlans.tidy(member));
     }
 

@@ -15,10 +15,12 @@ import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.ServerCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Volume;
@@ -39,6 +41,19 @@ public final class ServerCopyPlans {
                         GantryTag.PRIORITY.key(),
                         "100")),
                 Tag::builder);
+    }
+
+    public static Map<String, String> architectureTags(@Nullable String architecture) {
+        return architecture == null ? Map.of() : Map.of(ServerCopy.ARCHITECTURE_TAG, architecture);
+    }
+
+    /** Tags a volume with the architecture of its first worker, because a database's files depend on it. */
+    static Optional<Command> recordArchitecture(ServerCopy member) {
+        Worker worker = member.worker();
+        String architecture = worker == null ? null : worker.attributes().get(ServerCopy.ARCHITECTURE);
+        return Optional.ofNullable(EbsState.VOLUMES.find(member.state(), member.volumeId()))
+                .filter(_ -> member.architecture() == null && architecture != null && architecture.matches("\\w+"))
+                .map(row -> new ResourceCommands.PutResource(row.plusTags(architectureTags(architecture))));
     }
 
     /** Deletes the snapshots that have moved its volume, which no user can see. */
@@ -73,7 +88,9 @@ public final class ServerCopyPlans {
         return List.of(Command.Atomic.of(deletions));
     }
 
-    public static Command createVolume(ServerCopy member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
+    public static Command createVolume(
+            ServerCopy member, int sizeGib, boolean encrypted, @Nullable Resource<EbsSnapshot> snapshot) {
+        EbsSnapshot from = snapshot == null ? null : snapshot.model();
         Volume spec = Volume.builder()
                 .size(sizeGib)
                 .encrypted(encrypted)
@@ -82,6 +99,8 @@ public final class ServerCopyPlans {
                 .build();
         return new ResourceCommands.PutResource(
                 Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from))
-                        .withTags(Managed.TAGS));
+                        .withTags(Managed.TAGS)
+                        .plusTags(architectureTags(
+                                snapshot == null ? null : snapshot.tags().get(ServerCopy.ARCHITECTURE_TAG))));
     }
 }

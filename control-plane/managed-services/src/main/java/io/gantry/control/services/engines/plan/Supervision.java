@@ -3,7 +3,6 @@ package io.gantry.control.services.engines.plan;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -98,16 +97,26 @@ public final class Supervision {
         }
         Worker standbyHost = view.standby().worker();
         boolean forced = spec.intent().failovers() > server.failovers();
-        Roles next = forced && view.primary().isLost(0)
-                ? Failover.rescue(roles, seen)
-                : Failover.next(
-                        server,
-                        seen,
-                        spec.recovery() == ServerSpec.Recovery.STANDBY,
-                        forced,
-                        view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
-                                || (standbyHost != null
-                                        && standbyHost.equals(view.primary().worker())));
+        Task standbyTask = view.standby().task();
+        Roles next;
+        if (forced && view.primary().isLost(0)) {
+            next = Failover.rescue(roles, seen);
+        } else if (standbyTask != null
+                && !standbyTask.wanted()
+                && ServerDrains.isDraining(view.standby())
+                && seen.primary().is("ready")) {
+            // Commits need not wait until the silence of a standby that moves is noticed.
+            next = roles.with(Replication.ASYNCHRONOUS);
+        } else {
+            next = Failover.next(
+                    server,
+                    seen,
+                    spec.recovery() == ServerSpec.Recovery.STANDBY,
+                    forced || ServerDrains.wantsHandover(view),
+                    view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
+                            || (standbyHost != null
+                                    && standbyHost.equals(view.primary().worker())));
+        }
         return new Server(
                 next,
                 server.revision(),
@@ -183,7 +192,7 @@ public final class Supervision {
         var snapshot = member == 1 && storage.snapshotId() != null
                 ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
                 : null;
-        EbsSnapshot from = snapshot == null ? null : snapshot.model();
-        return ServerCopyPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), from);
+
+        return ServerCopyPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), snapshot);
     }
 }

@@ -12,6 +12,7 @@ import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.engines.plan.ServerCopyPlans;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -49,7 +50,11 @@ public final class Backups {
     }
 
     public static Command start(ServerView server, Resource<DbSnapshot> row) {
-        return new Snapshots.Start(row.model().ebsId(), server.primary().volumeId(), row.id(), Map.of());
+        return new Snapshots.Start(
+                row.model().ebsId(),
+                server.primary().volumeId(),
+                row.id(),
+                ServerCopyPlans.architectureTags(server.primary().architecture()));
     }
 
     public static Command deletion(View view, Resource<DbSnapshot> row) {

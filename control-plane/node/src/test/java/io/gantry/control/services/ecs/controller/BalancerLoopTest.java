@@ -11,8 +11,10 @@ import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.live.LiveStore;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
+import io.gantry.control.services.ecs.core.reconcile.DrainItem;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.Placement;
@@ -93,6 +95,29 @@ final class BalancerLoopTest {
         pass(31);
         assertThat(placement().nodeOn(lost)).isNull();
         assertThat(interfaces()).hasSize(2);
+    }
+
+    @Test
+    void aDrainRetiresANodeOnceTheOnlyOtherWorkerServesAndNeverTheLast() {
+        WorkerId first = worker();
+        WorkerId second = worker();
+        create();
+        report(placement().nodeOn(first), null);
+        node.submit(new InstanceCommand.DrainWorker(first, 0, null));
+        pass(5);
+        assertThat(placement().nodeOn(first).retired()).isFalse();
+
+        report(placement().nodeOn(second), null);
+        assertThat(DrainItem.balancersOn(node.log.state(), first))
+                .extracting(DrainItem::status)
+                .containsExactly("finishes its requests.");
+        node.submit(new InstanceCommand.DrainWorker(second, 0, null));
+        pass(60);
+        assertThat(DrainItem.balancersOn(node.log.state(), first)).isEmpty();
+        assertThat(DrainItem.balancersOn(node.log.state(), second))
+                .singleElement()
+                .matches(DrainItem::blocked);
+        assertThat(state()).isEqualTo("active");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.gantry.control.services.ecs.core.command;
 
 import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Eviction;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
+import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Staging;
@@ -70,6 +72,7 @@ public sealed interface ServiceCommand extends EcsCommand {
      * @param evictions where more of its tasks could have the room of less important ones
      * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if that event reports a task that could not be
      *     placed
+     * @param reservation the room without which one of the stops is left out
      */
     record CommitPlan(
             ServiceKey service,
@@ -80,7 +83,8 @@ public sealed interface ServiceCommand extends EcsCommand {
             @Nullable String complaint,
             long lane,
             List<Eviction> evictions,
-            @Nullable String placementFailure)
+            @Nullable String placementFailure,
+            @Nullable Reservation reservation)
             implements ServiceCommand {
         public CommitPlan {
             evictions = List.copyOf(evictions);
@@ -96,7 +100,7 @@ public sealed interface ServiceCommand extends EcsCommand {
                 @Nullable String complaint,
                 long lane,
                 List<Eviction> evictions) {
-            this(service, basedOn, launch, starts, stops, complaint, lane, evictions, null);
+            this(service, basedOn, launch, starts, stops, complaint, lane, evictions, null, null);
         }
 
         /** A plan for the primary deployment. */
@@ -109,6 +113,11 @@ public sealed interface ServiceCommand extends EcsCommand {
                 @Nullable String complaint) {
             this(service, basedOn, launch, starts, stops, complaint, 0, List.of());
         }
+    }
+
+    /** The room on another worker for the replacement of a task whose volume moves there. */
+    record Reservation(TaskId task, WorkerId worker, Footprint footprint) {
+        public static final int LEVEL = 4;
     }
 
     /**

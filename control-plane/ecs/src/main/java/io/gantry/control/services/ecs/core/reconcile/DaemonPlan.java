@@ -115,7 +115,8 @@ final class DaemonPlan {
                 eventMessage,
                 0,
                 List.of(),
-                closest == null ? null : closest.reason().code());
+                closest == null ? null : closest.reason().code(),
+                null);
     }
 
     /** Container instances that lack their task; one on which a task still stops has to wait. */

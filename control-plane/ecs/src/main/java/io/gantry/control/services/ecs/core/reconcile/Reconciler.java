@@ -128,7 +128,7 @@ public final class Reconciler {
         long number = from.deployment().number();
         List<Task> own =
                 serviceTasks.all().filter(task -> task.deployment() == number).toList();
-        SplitPlan plan = SplitPlan.of(state, demand(earlier, definition, count), split(earlier, own), random);
+        SplitPlan plan = SplitPlan.of(state, demand(state, earlier, definition, count), split(earlier, own), random);
         String eventMessage = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
         if (plan.places().isEmpty()
                 && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis()))) {
@@ -143,7 +143,8 @@ public final class Reconciler {
                 eventMessage,
                 number,
                 List.of(),
-                plan.unplaced() > 0 ? plan.reasonCode(Launches.launchType(earlier.spec())) : null);
+                plan.unplaced() > 0 ? plan.reasonCode(Launches.launchType(earlier.spec())) : null,
+                null);
     }
 
     /** The next step of the primary deployment. */
@@ -154,15 +155,18 @@ public final class Reconciler {
             return null;
         }
         Launch launch = Launches.of(state, service, definition);
-        List<TaskId> stops = stops();
         int count = Math.max(0, startsNow());
+        Stops chosen = Stops.of(state, serviceTasks, stopCandidates().toList(), count > 0, random);
+        List<TaskId> stops = chosen.tasks();
         SplitPlan moved = count > 0 || !stops.isEmpty() ? null : moved(definition);
         SplitPlan plan = moved == null
-                ? SplitPlan.of(state, demand(service, definition, count), split(service, serviceTasks.viable()), random)
+                ? SplitPlan.of(
+                        state, demand(state, service, definition, count), split(service, serviceTasks.viable()), random)
                 : moved;
         List<Start> starts = starts(service, plan, definition, moved != null);
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
-        String eventMessage = eventMessage(plan, stops, preemption.coveredTasks());
+        String eventMessage =
+                chosen.obstacle() != null ? chosen.obstacle() : eventMessage(plan, stops, preemption.coveredTasks());
         boolean isRecent = eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis());
         if (starts.isEmpty()
                 && stops.isEmpty()
@@ -183,7 +187,8 @@ public final class Reconciler {
                 preemption.evictions(),
                 plan.unplaced() > preemption.coveredTasks()
                         ? plan.reasonCode(Launches.launchType(service.spec()))
-                        : null);
+                        : null,
+                chosen.reservation());
     }
 
     private Preemption preemption(SplitPlan plan) {
@@ -205,7 +210,7 @@ public final class Reconciler {
                 .toList();
     }
 
-    private Demand demand(Service service, TaskDefinitionRow definition, int count) {
+    static Demand demand(ClusterState state, Service service, TaskDefinitionRow definition, int count) {
         return new Demand(
                 service.key().cluster(),
                 Launches.footprint(state, service, definition),
@@ -221,12 +226,13 @@ public final class Reconciler {
     private @Nullable SplitPlan moved(TaskDefinitionRow definition) {
         Move move = ZoneBalance.next(state, serviceTasks, definition);
         return move == null
-                ? Rebalance.next(state, serviceTasks, demand(service, definition, 1), random)
-                : SplitPlan.of(state, demand(service, definition, move.count()).on(move.capacity()), random);
+                ? Rebalance.next(state, serviceTasks, demand(state, service, definition, 1), random)
+                : SplitPlan.of(
+                        state, demand(state, service, definition, move.count()).on(move.capacity()), random);
     }
 
     /** The tasks of one deployment count, so that it keeps the ratio by itself. */
-    private static @Nullable Split split(Service service, List<Task> tasks) {
+    static @Nullable Split split(Service service, List<Task> tasks) {
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();
         return strategy.isEmpty() ? null : Split.of(strategy, tasks);
     }
@@ -239,17 +245,6 @@ public final class Reconciler {
         return Math.min(
                 Math.min(MAX_STARTS, serviceTasks.startable()),
                 Math.min(serviceTasks.missing(), serviceTasks.room() - replacements()));
-    }
-
-    private List<TaskId> stops() {
-        List<Task> candidates = stopCandidates().toList();
-        if (candidates.isEmpty()) {
-            return List.of();
-        }
-        var budget = new StopBudget(state, serviceTasks);
-        var stops = new ArrayList<TaskId>();
-        candidates.stream().filter(budget::allows).map(Task::id).forEach(stops::add);
-        return stops;
     }
 
     /**

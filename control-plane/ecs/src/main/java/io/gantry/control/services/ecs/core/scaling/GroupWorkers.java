@@ -15,12 +15,16 @@ import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.NamedAttribute;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
+import io.gantry.control.services.ecs.core.reconcile.DrainItem;
 import io.gantry.control.services.ecs.core.state.CapacityProvider;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AutoScalingGroupProvider;
 import software.amazon.awssdk.services.ecs.model.ManagedDraining;
@@ -47,6 +52,8 @@ public record GroupWorkers(
         @Nullable CapacityProvider provider,
         List<WorkerKey> keys,
         Map<String, Worker> workers) {
+    private static final long MAX_VOLUME_WAIT_MILLIS = Duration.ofMinutes(15).toMillis();
+
     public static GroupWorkers of(State view, StoredGroup group) {
         ClusterState state = ClusterState.of(view);
         AccountRegion region = Check.present(view.realm(), "realm").home();
@@ -105,6 +112,11 @@ public record GroupWorkers(
             return new MachineStatus(Health.UNREGISTERED, 0, true);
         }
         int tasks = tasksOn(worker);
+        if (worker.status() == Worker.Status.DRAINING && !worker.lost()) {
+            tasks += (int) DrainItem.balancersOn(state.state(), worker.id())
+                    .filter(item -> !item.blocked())
+                    .count();
+        }
         if (worker.lost()) {
             return new MachineStatus(Health.LOST, tasks, true);
         }
@@ -123,24 +135,26 @@ public record GroupWorkers(
 
     /** A volume or pending snapshot that would be lost with the machine counts as a task. */
     int tasksOn(Worker worker) {
-        return (int) Volumes.unsavedOn(state.state(), worker.id())
-                + (int) state.aliveOn(worker.id())
-                        .filter(task -> !isDaemon(task))
-                        .count();
+        return FargatePool.statesOf(state.state(), worker.id()).stream()
+                .mapToInt(each -> Volumes.unsavedOn(each.state(), worker.id()).size()
+                        + (int) each.aliveOn(worker.id())
+                                .filter(task -> !isDaemon(each, task))
+                                .count())
+                .sum();
     }
 
     /** The resources that daemons take on each new machine, estimated from the existing ones. */
     Resources daemonResources() {
         return workers.values().stream()
                 .map(worker -> state.aliveOn(worker.id())
-                        .filter(this::isDaemon)
+                        .filter(task -> isDaemon(state, task))
                         .map(task -> task.footprint().resources())
                         .reduce(Resources.NONE, Resources::plus))
                 .max(Comparator.comparingInt(Resources::memoryMib))
                 .orElse(Resources.NONE);
     }
 
-    private boolean isDaemon(Task task) {
+    private static boolean isDaemon(ClusterState state, Task task) {
         if (task.service() == null) {
             return false;
         }
@@ -149,7 +163,7 @@ public record GroupWorkers(
     }
 
     /** The commands that set attributes, drain, and revoke the keys of machines that are terminated. */
-    public List<Command> commands() {
+    public List<Command> commands(long nowMillis) {
         var commands = new ArrayList<Command>();
         for (Machine machine : group.machines()) {
             Worker worker = workers.get(machine.id());
@@ -160,6 +174,8 @@ public record GroupWorkers(
             } else if (worker != null && machine.phase() == Machine.Phase.DRAINING) {
                 if (worker.status() == Worker.Status.ACTIVE) {
                     commands.add(new InstanceCommand.SetWorkerStatus(List.of(worker.id()), Worker.Status.DRAINING));
+                } else if (nowMillis - machine.sinceMillis() >= volumeWaitMillis()) {
+                    stopVolumeUsers(worker).forEach(commands::add);
                 }
             } else if (worker != null) {
                 List<NamedAttribute> changes = attributes(machine, worker).entrySet().stream()
@@ -173,6 +189,24 @@ public record GroupWorkers(
             }
         }
         return commands;
+    }
+
+    /** A volume must be saved before its machine is terminated, so its task waits only so long for a place. */
+    private long volumeWaitMillis() {
+        long hookMillis = group.automation().drainMillis();
+        return hookMillis == 0 ? MAX_VOLUME_WAIT_MILLIS : Math.min(MAX_VOLUME_WAIT_MILLIS, hookMillis / 2);
+    }
+
+    private Stream<Command> stopVolumeUsers(Worker worker) {
+        return state.aliveOn(worker.id())
+                .filter(task -> task.wanted() && !task.isProtected(state.nowMillis()))
+                .filter(task -> Stream.ofNullable(task.service())
+                        .flatMap(key -> Stream.ofNullable(state.services().get(key)))
+                        .anyMatch(Service::keepsVolumes))
+                .map(task -> new TaskCommand.StopTask(
+                        task.id(),
+                        "TerminationNotice",
+                        "The instance is about to be terminated, so the task's volume is saved."));
     }
 
     /** Those of the user data are set once, so that users can change them afterwards. */

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.scaling;
 
 import io.gantry.control.services.ecs.core.capacity.Split;
+import io.gantry.control.services.ecs.core.reconcile.DrainMoves;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.scaling.CapacityNeed.Waiting;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
@@ -90,8 +91,11 @@ record WaitingTasks(ClusterState state, String provider, Map<String, Worker> wor
                 own,
                 state.workers()::get,
                 state.nowMillis());
+        long held = tasks.leaving().stream()
+                .filter(task -> DrainMoves.needsPlace(state, tasks, task))
+                .count();
         int count = Split.of(strategy, tasks.current())
-                .next(Math.min(tasks.missing(), tasks.room()))
+                .next(Math.min(tasks.missing(), tasks.room() + (int) held))
                 .getOrDefault(provider, 0);
         return waiting(
                 definition.footprint(),

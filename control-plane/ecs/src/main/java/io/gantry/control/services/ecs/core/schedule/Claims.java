@@ -34,7 +34,7 @@ public final class Claims {
     static int on(Worker worker, String group, long nowMillis) {
         int own = 0;
         for (Claim claim : worker.claims()) {
-            own += claim.group().equals(group) && nowMillis < claim.untilMillis() ? 1 : 0;
+            own += !claim.isMove() && claim.group().equals(group) && nowMillis < claim.untilMillis() ? 1 : 0;
         }
         return own;
     }

@@ -54,6 +54,11 @@ public record Demand(
         return of(share, Capacity.of(Capacity.launchTypeOf(provider), provider));
     }
 
+    /** As many tasks with other needs. */
+    public Demand with(Footprint other) {
+        return new Demand(cluster, other, count, group, constraints, strategies, capacity, preference);
+    }
+
     /** The same tasks on other workers. */
     public Demand on(Capacity other) {
         return of(count, other);

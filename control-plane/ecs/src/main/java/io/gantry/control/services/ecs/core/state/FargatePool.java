@@ -104,7 +104,7 @@ public final class FargatePool {
                 worker.link(),
                 1,
                 worker.interruptAtMillis(),
-                List.of(),
+                moveClaims(worker),
                 worker.drain(),
                 worker.impairment(),
                 // Not shared, so that one tenant's tasks cannot exclude a worker for another.
@@ -114,7 +114,13 @@ public final class FargatePool {
     /** Updates a worker's reservations after the load of one of its proxies has changed. */
     public static Worker charged(Worker worker, @Nullable Worker before, Worker after) {
         WorkerLoad old = before == null ? WorkerLoad.NONE : before.load();
-        if (old.used().equals(after.used()) && old.usedPorts().equals(after.usedPorts())) {
+        List<Claim> claims = before == null || moveClaims(before).equals(moveClaims(after))
+                ? worker.claims()
+                : Stream.concat(worker.claims().stream().filter(claim -> !claim.isMove()), moveClaims(after).stream())
+                        .toList();
+        if (old.used().equals(after.used())
+                && old.usedPorts().equals(after.usedPorts())
+                && claims.equals(worker.claims())) {
             return worker;
         }
         return new Worker(
@@ -126,10 +132,15 @@ public final class FargatePool {
                 worker.link(),
                 worker.version() + 1,
                 worker.interruptAtMillis(),
-                worker.claims(),
+                claims,
                 worker.drain(),
                 worker.impairment(),
                 worker.failedStarts());
+    }
+
+    /** A worker and all its proxies have the same claims of moving volumes. */
+    private static List<Claim> moveClaims(Worker worker) {
+        return worker.claims().stream().filter(Claim::isMove).toList();
     }
 
     private static WorkerLoad exchanged(WorkerLoad load, WorkerLoad removed, WorkerLoad added) {

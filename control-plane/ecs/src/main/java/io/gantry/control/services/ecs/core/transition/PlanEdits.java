@@ -99,6 +99,9 @@ final class PlanEdits {
                 Preference.of(service.tags(), cluster).fallback());
         List<TaskId> started = validateAndStart(plan, budget, serviceTasks, refused);
         makeRoom(plan, lane, budget.left());
+        if (!started.isEmpty()) {
+            new ReservationEdits(edit).release(service, serviceTasks.alive() - stopped.size() + started.size());
+        }
         reconcileWhenMoreMayMove(service.key(), started, pace);
         stopped.forEach(task -> replace(task, serviceTasks));
         giveUpReplaced(serviceTasks, started.size());
@@ -160,6 +163,9 @@ final class PlanEdits {
                 .filter(task -> plan.service().equals(task.service()))
                 .filter(task -> task.alive() && task.wanted())
                 .filter(budget::allows)
+                .filter(task -> plan.reservation() == null
+                        || !plan.reservation().task().equals(task.id())
+                        || new ReservationEdits(edit).reserve(serviceTasks.service(), plan.reservation()))
                 .toList();
     }
 

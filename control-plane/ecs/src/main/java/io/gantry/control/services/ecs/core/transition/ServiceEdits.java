@@ -165,6 +165,9 @@ final class ServiceEdits {
             return wrong;
         }
         edit.serviceRows().put(known.key(), updated(known, update));
+        if (update.desiredCount() < known.desiredCount()) {
+            releaseReservations(known.key());
+        }
         new DaemonEdits(edit).changed(known.key());
         edit.touch(known.key());
         return Transaction.done();
@@ -248,12 +251,20 @@ final class ServiceEdits {
                     Cause.INVALID_PARAMETER, "The service cannot be stopped while deployments are active.");
         }
         edit.serviceRows().put(known.key(), drained(known).becoming(LifeStatus.DRAINING));
+        releaseReservations(known.key());
         new DaemonEdits(edit).ended(known.key());
         edit.before.aliveOf(known.key()).forEach(task -> plans.stop(edit.task(task.id())));
         String cluster = known.key().cluster();
         edit.clusterRows().put(cluster, edit.cluster(cluster).withServices(-1));
         edit.touch(known.key());
         return Transaction.done();
+    }
+
+    private void releaseReservations(ServiceKey key) {
+        new ReservationEdits(edit)
+                .release(
+                        edit.service(key),
+                        edit.before.aliveOf(key).filter(Task::wanted).count());
     }
 
     private Service drained(Service known) {

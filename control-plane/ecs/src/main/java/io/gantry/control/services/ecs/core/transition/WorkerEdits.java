@@ -197,7 +197,11 @@ final class WorkerEdits {
             return Transaction.refused(Cause.INVALID_PARAMETER, "Found running tasks on the instance.");
         }
         if (!deregister.force()
-                && edit.tx.before().everywhere().anyMatch(state -> Volumes.unsavedOn(state, worker.id()) > 0)) {
+                && edit.tx
+                        .before()
+                        .everywhere()
+                        .anyMatch(
+                                state -> !Volumes.unsavedOn(state, worker.id()).isEmpty())) {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER,
                     "The instance has pending snapshots, or EBS volumes whose data is in no snapshot. Drain it and wait for the snapshots, delete the volumes, or use force.");

@@ -104,9 +104,21 @@ public final class VolumeSelector {
             return Missing.ATTRIBUTE;
         }
         long added = choices.stream().mapToLong(Choice::addedGib).sum();
-        return added > 0 && EbsState.reservedGib(view, worker.id()) + added > InstanceHosts.capacityGib(worker)
+        return added > 0
+                        && EbsState.reservedGib(view, worker.id()) + claimedGib(worker) + added
+                                > InstanceHosts.capacityGib(worker)
                 ? Missing.SPACE
                 : null;
+    }
+
+    /** The size of other services' volumes that are on their way to a worker. */
+    private long claimedGib(Worker worker) {
+        String group = wanted.service() == null ? "" : wanted.service().group();
+        return worker.claims().stream()
+                .filter(claim -> claim.isMove() && claim.holdsFrom(group, 0, view.nowMillis()))
+                .flatMap(claim -> Stream.ofNullable(claim.footprint().volume()))
+                .mapToLong(volume -> volume.configuration().sizeInGiB())
+                .sum();
     }
 
     /** The volume for the next task on a worker; null if the worker is refused. */

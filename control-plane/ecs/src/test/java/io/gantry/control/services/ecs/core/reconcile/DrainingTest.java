@@ -55,6 +55,36 @@ class DrainingTest {
         assertThat(driver.latestEvent()).isEqualTo("(service web) has reached a steady state.");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,100", "50,100", "50,200"})
+    void anOperatorsDrainStopsOnlyTasksWhoseReplacementsHaveAPlace(int min, int max) {
+        fixture.createService(web, 4, min, max);
+        driver.converge();
+        fixture.apply(new InstanceCommand.DrainWorker(old, 0, null));
+        driver.converge();
+        assertThat(wantedOn(old)).hasSize(4);
+        assertThat(driver.latestEvent()).contains("Reason: ");
+
+        var size = CoreFixture.SMALL.resources();
+        WorkerId small = fixture.worker(size.cpuUnits(), size.memoryMib(), Map.of());
+        driver.converge();
+        assertThat(wantedOn(old)).hasSize(3);
+        assertThat(wantedOn(small)).hasSize(1);
+
+        fixture.worker(4096, 4096, Map.of());
+        driver.converge();
+        assertThat(fixture.state().aliveOn(old)).isEmpty();
+    }
+
+    @Test
+    void aDrainThroughEcssApiStopsWhatTheHealthyMinimumAllowsWithoutAPlace() {
+        fixture.createService(web, 4, 50, 100);
+        driver.converge();
+        drain();
+        driver.converge();
+        assertThat(wantedOn(old)).hasSize(2);
+    }
+
     @Test
     void aTaskThatIsReplacedWasStoppedByTheScheduler() {
         fixture.createService(web, 1, 100, 200);
