@@ -8,14 +8,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the scripts and tables of engines. */
-final class EngineFiles {
+public final class EngineFiles {
     private EngineFiles() {}
 
-    /** The program of an engine's container. */
-    static String script(Engine engine) {
-        return resource(engine.scriptName() + ".sh") + resource("supervisor.sh");
+    /** The program of an engine's container. It must fit into a task definition, which has at most 64 KiB. */
+    public static String script(Engine engine) {
+        Stream<String> parts =
+                engine == Engine.POSTGRES ? Stream.of("postgres-roles", "postgres-replication") : Stream.empty();
+        return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "supervisor"))
+                .map(name -> resource(name + ".sh"))
+                .collect(Collectors.joining());
     }
 
     /** Matches the names of the parameters that users may set. */

@@ -40,6 +40,13 @@ public final class Parameters {
                                     .map(String::strip)
                                     .allMatch(LIBRARIES::contains),
                     "shared_preload_libraries can have only auto_explain, pg_prewarm and pg_stat_statements.");
+            require(
+                    !name.equalsIgnoreCase("rds.logical_replication") || value.matches("(?i)[01]|on|off|true|false"),
+                    "rds.logical_replication must be 0 or 1.");
+            // A standby needs senders, and a slot while it is copied.
+            require(
+                    !name.matches("(?i)max_(wal_senders|replication_slots)") || value.matches("[5-9]|[1-9][0-9]+"),
+                    name + " must be a number of at least 5.");
         });
     }
 

@@ -8,7 +8,7 @@ fi
 
 # Gantry's own user has no password, and can connect only through the socket.
 sql() {
-    timeout 120 $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout=2 --batch --skip-column-names \
+    timeout 120 $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout=2 --batch --binary-mode --skip-column-names \
         --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, autocommit = 1, lock_wait_timeout = 5" "$@"
 }
 
@@ -42,14 +42,24 @@ accepts_parameters() {
     fi
 }
 
+is_mysql_8_0() {
+    [[ $($server --version) == *' Ver 8.0.'* ]]
+}
+
+# A database keeps the default sql_mode that it was created with, since a lenient one truncates values.
 write_configuration() {
-    if [ ! -d /data/db ]; then name_case "$1" | store /data/name-case || return; fi
+    if [ ! -d /data/db ]; then
+        name_case "$1" | store /data/name-case || return
+        if is_mysql_8_0; then echo sql_mode=NO_ENGINE_SUBSTITUTION | store /data/defaults || return; fi
+    fi
     cat <<END
 [mysqld]
 innodb_buffer_pool_size=$((memory_mib / 2))M
 max_connections=$((memory_mib / 12))
 performance_schema=0
 character_set_server=utf8mb4
+$(content /data/defaults)
+$(if is_mysql_8_0; then echo default_authentication_plugin=mysql_native_password; fi)
 $(as_options "$1")
 $(content /data/name-case)
 datadir=/data/db
@@ -65,7 +75,14 @@ log_output=TABLE
 skip_name_resolve
 skip_log_bin
 END
-    if [ $server = mysqld ]; then printf '%s\n' loose_mysqlx=0 secure_file_priv=NULL loose_mysql_native_password=ON; fi
+    # The master user can give itself any privilege through the grant tables, so FILE must be of no use.
+    if [ $server = mysqld ]; then
+        # MY-013360 warns of each connection with mysql_native_password.
+        printf '%s\n' secure_file_priv=NULL persisted_globals_load=OFF loose_mysqlx=0 loose_mysql_native_password=ON \
+            log_error_suppression_list=MY-013360
+    else
+        printf '%s\n' secure_file_priv=/dev/null skip_symbolic_links
+    fi
 }
 
 create_system_tables() {
@@ -135,6 +152,12 @@ configure() {
             sync -f /data && echo "$password_id" | store /data/password.id || return
     fi
     set_variables
+}
+
+# The server's errors, such as too many connections, are answers too. The client's begin with 2.
+answers() {
+    local complaint
+    complaint=$(sql -e 'DO 0' 2>&1) || [[ $complaint =~ ERROR\ [13-9] ]]
 }
 
 report() {

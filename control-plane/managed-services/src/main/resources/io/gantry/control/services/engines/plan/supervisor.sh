@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # The desired state and the engine's script set the variables.
-# Runs an engine in its container. The engine's script precedes this one, and defines accepts_parameters,
-# write_configuration, launch, configure and report.
+# Runs an engine in its container. The engine's scripts and watchdog.sh precede this one. The engine's
+# define accepts_parameters, write_configuration, launch, configure, answers and report, and may define maintain.
 #
 # usage: supervise      is process 1, and applies the desired state with the highest stamp
 #        probe [STAMP]  stores the desired state on its standard input, if it has a stamp; prints a report
@@ -24,10 +24,13 @@ fail() {
     exit 3
 }
 
+# A desired state is run as a script, so it is read-only, unlike any file that an engine can be made to write.
 find_newest() {
     local file
     newest=
-    for file in "$run"/desired/*; do newest=${file##*/}; done
+    for file in "$run"/desired/*; do
+        if [ -f "$file" ] && [ ! -w "$file" ]; then newest=${file##*/}; fi
+    done
 }
 
 load_newest() {
@@ -65,18 +68,9 @@ revert_parameters() {
     prepared=
 }
 
-uptime_seconds() {
-    local text
-    text=$(</proc/uptime)
-    echo "${text%%.*}"
-}
-
-# An engine still answers from memory while its disk hangs.
-watch_disk() {
-    while true; do
-        uptime_seconds >"$run/flushed"
-        until sleep 5 && echo 1<>/data/heartbeat && sync /data/heartbeat; do :; done 2>/dev/null
-    done
+free_bytes() {
+    local product
+    product=$(stat -f -c '%a * %S' /data) && echo $((product))
 }
 
 is_launching() {
@@ -86,10 +80,15 @@ is_launching() {
 stop_engine() {
     if [ -z "$engine" ]; then return; fi
     rm -f "$run/configured"
-    if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then wait "$engine"; fi
+    touch "$run/stopping"
+    if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then
+        # A signal interrupts wait.
+        while kill -0 "$engine" 2>/dev/null; do wait "$engine"; done
+    fi
     # Nothing of it may still use the data when the next one starts.
     if [ $$ = 1 ]; then kill -KILL -1 2>/dev/null; fi
     wait 2>/dev/null
+    rm "$run/stopping"
     engine=
 }
 
@@ -103,6 +102,7 @@ accept() {
         { [ "$old_role" = standby ] && is_launching; }; then
         stop_engine
     fi
+    if [ "$old_role" = standby ]; then rm -f "$run/failure"; fi
     stamp=$newest prepared=
     rm -f "$run/configured" "$run/rejection"
     for file in "$run"/desired/*; do
@@ -126,21 +126,20 @@ reconcile() {
         watch_disk &
         launch &
         engine=$! starting=true
-    elif [ ! -f "$run/configured" ]; then
-        if configure; then
-            if [ -n "$starting" ] && [ ! -f "$run/rejection" ]; then store /data/parameters.started <"$run/started"; fi
-            starting=
-            rm -f "$run/failure" "$run/problem"
-            echo "$stamp" >"$run/configured"
-        fi
-    elif [ "$role" = standby ]; then
-        watch_standby
+        watch_engine &
+    elif [ ! -f "$run/configured" ] && configure; then
+        if [ -n "$starting" ] && [ ! -f "$run/rejection" ]; then store /data/parameters.started <"$run/started"; fi
+        starting=
+        rm -f "$run/failure" "$run/problem"
+        echo "$stamp" >"$run/configured"
+    elif declare -F maintain >/dev/null; then
+        maintain
     fi
 }
 
 supervise() {
     local engine='' stamp='' prepared='' role='' start='' starting='' stopping=''
-    rm -f "$run"/{configured,flushed,idle}
+    rm -f "$run"/{configured,flushed,idle,stopping}
     mkfifo "$run/idle"
     # The timeout of read would abort a trap that takes time.
     trap stopping=true TERM INT
@@ -155,9 +154,8 @@ supervise() {
 
 report_usage() {
     local name value group=/sys/fs/cgroup
-    if value=$(stat -f -c '%a * %S' /data); then echo "free_bytes=$((value))"; fi
-    value=$(content "$run/flushed")
-    if [ -n "$value" ]; then echo "unflushed_seconds=$(($(uptime_seconds) - value))"; fi
+    if value=$(free_bytes); then echo "free_bytes=$value"; fi
+    echo "unflushed_seconds=$(unflushed_seconds)"
     if [ -f $group/cpuacct/cpuacct.usage ]; then echo "cpu_micros=$(($(<$group/cpuacct/cpuacct.usage) / 1000))"; fi
     cat $group/{cpu,memory,memory/memory}.stat 2>/dev/null | while read -r name value; do
         case $name in
@@ -171,9 +169,10 @@ report_usage() {
 probe() {
     local name received=$run/received.$$
     if [ $# = 1 ]; then
-        cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && sync "$received" &&
-            mv "$received" "$run/desired/$1" || exit
+        cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && chmod 400 "$received" && sync "$received" &&
+            mv -f "$received" "$run/desired/$1" || exit
     fi
+    : >"$run/probed"
     find_newest
     echo "received=$newest"
     echo "accepted=$(content "$accepted")"

@@ -66,6 +66,11 @@ launch() {
     exec valkey-server "$run/engine.conf"
 }
 
+# An error is an answer too.
+answers() {
+    call ping || [ $? != 124 ]
+}
+
 configure() {
     local line
     [ "$(call ping 2>/dev/null)" = PONG ] && call acl load >/dev/null || return

@@ -1,0 +1,142 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with postgres.sh and supervisor.sh.
+# Makes a member a standby and keeps it one, and fences a primary that is cut off.
+max_stalled_seconds=60
+max_rewind_attempts=3
+# The checks are 2 seconds apart, and the primary drops a silent standby after 10.
+max_isolated_checks=11
+
+# The condition on pg_stat_replication that excludes logical replication and base backups.
+is_standby="usename = 'rdsadmin' AND application_name = :'standby'"
+
+primary_connection() {
+    echo "host=$primary_address port=$port user=rdsadmin passfile=$run/pgpass sslmode=require"
+}
+
+# The status of the instance shows this until the standby runs.
+explain() {
+    if [ "$1" != "$(content "$run/failure")" ]; then echo "$1" | tee "$run/failure"; fi
+}
+
+# A standby that may be promoted never changes its data.
+await_primary() {
+    until [ "$synchronous" = false ] && [ -n "$primary_address" ] && sql "$primary_address" -c CHECKPOINT 2>/dev/null; do
+        explain 'It waits for the primary.'
+        sleep 1
+    done
+}
+
+# Changes with any write to the data. A power cut can lose the files' times, so a boot changes it too.
+data_fingerprint() {
+    { ls -lAR --full-time "$PGDATA" && cat /proc/sys/kernel/random/boot_id; } | sha256sum
+}
+
+# The marker /data/incomplete says that the data is unusable, unless a rewind ended before its first write.
+has_usable_data() {
+    if [ -s /data/incomplete ] && [ "$(content /data/incomplete)" = "$(data_fingerprint)" ]; then
+        rm /data/incomplete && sync /data
+    fi
+    [ -d "$PGDATA" ] && [ ! -f /data/incomplete ]
+}
+
+# pg_rewind overlooks the WAL that an interrupted crash recovery has not replayed.
+rewind() {
+    explain 'It discards what the new primary never received.'
+    postgres --single template1 </dev/null >/dev/null && data_fingerprint | store /data/incomplete &&
+        pg_rewind -D "$PGDATA" --source-server "$(primary_connection) tcp_user_timeout=30000" --no-sync &&
+        touch "$PGDATA/standby.signal" && sync -f /data && rm /data/incomplete && sync /data
+}
+
+has_room_for_copy() {
+    local needed
+    needed=$(sql "$primary_address" -c 'SELECT (sum(pg_database_size(oid)) * 1.05 + 64 * 2 ^ 20)::bigint FROM pg_database') || return
+    if ((needed > $(free_bytes))); then
+        explain "Its volume lacks room for a new copy of $((needed >> 20)) MiB beside its old data. Allocate more storage, or turn MultiAZ off and on to discard that data."
+        return 1
+    fi
+}
+
+# Only a complete copy is named /data/copy.
+copy_primary() {
+    if [ -d "$PGDATA" ]; then has_room_for_copy || return; fi
+    explain 'It copies the data of the primary.'
+    pg_basebackup -D /data/new -d "$(primary_connection) tcp_user_timeout=30000" --checkpoint=fast --no-sync &&
+        touch /data/new/standby.signal && sync -f /data && mv /data/new /data/copy && sync /data && return
+    explain 'The copy of the primary has failed, and is tried again; see the log.'
+    rm -rf /data/new
+    return 1
+}
+
+# Continues after an interruption at any point.
+install_copy() {
+    if [ -d /data/copy ]; then
+        store /data/incomplete </dev/null && rm -rf "$PGDATA" && rm /data/incomplete && mv /data/copy "$PGDATA" && sync /data || exit 3
+    fi
+}
+
+# Rewinds a former primary, or else copies the new one. Usable data stays until the copy is complete.
+follow_primary() {
+    local attempts=0
+    if [ -f "$run/outdated" ] && rm "$run/outdated" && [ "$synchronous" = false ]; then copy_primary && install_copy; fi
+    until has_usable_data && [ -f "$PGDATA/standby.signal" ]; do
+        await_primary
+        if ! has_usable_data; then
+            rm -rf "$PGDATA" && rm -f /data/incomplete
+        elif ((attempts++ < max_rewind_attempts)); then
+            rewind || sleep 2
+            continue
+        fi
+        if copy_primary; then install_copy; else sleep 10; fi
+    done
+}
+
+# A standby that is behind and makes no progress either hangs, or needs WAL that the primary lacks.
+# It is restarted, and then copied again, but never while it could be promoted.
+watch_standby() {
+    local progress='' sent
+    if [ "$synchronous" = true ] || [ -z "$primary_address" ]; then
+        last_progress='' was_restarted=''
+    elif ((SECONDS >= ${next_watch:-0})); then
+        next_watch=$((SECONDS + max_stalled_seconds))
+        if sent=$(sql "$primary_address" -v "standby=$standby_name" 2>/dev/null <<<"SELECT max(flush_lsn),
+            bool_or(flush_lsn >= pg_current_wal_flush_lsn()) FROM pg_stat_replication WHERE $is_standby") && [[ $sent != *t ]]; then
+            progress=$sent$(cksum "$PGDATA/global/pg_control")
+        fi
+        if [ -z "$progress" ] || [ "$progress" != "$last_progress" ]; then
+            last_progress=$progress
+        elif [ -z "$was_restarted" ] || { has_room_for_copy && touch "$run/outdated"; }; then
+            stop_engine
+            last_progress='' was_restarted=true next_watch=0
+        fi
+    fi
+}
+
+# A client that cancels a commit which waits for the standby is told that it succeeded, although a
+# new primary lacks it. A session that is terminated gets no answer. The standby can still connect.
+watch_isolation() {
+    local standbys
+    if [ "$synchronous" = false ] || rm "$run/probed" 2>/dev/null || {
+        standbys=$(sql "$run" -v "standby=$standby_name" 2>/dev/null <<<"SELECT count(*) FROM pg_stat_replication WHERE $is_standby") || return
+        ((standbys > 0))
+    }; then
+        isolated_checks=0
+        # The probe may have brought a new role.
+        find_newest
+        if [ -f "$run/fenced" ] && [ "$newest" = "$stamp" ]; then
+            echo 'The primary accepts sessions again.'
+            rm "$run/fenced" && write_access_rules && kill -HUP "$engine"
+        fi
+    elif ((++isolated_checks >= max_isolated_checks)); then
+        if [ ! -f "$run/fenced" ]; then
+            echo 'The primary reaches neither its standby nor the control plane, and ends its sessions.'
+            touch "$run/fenced" && write_access_rules && kill -HUP "$engine"
+        fi
+        sql "$run" >/dev/null <<<"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename <> 'rdsadmin' AND client_port IS NOT NULL"
+    fi
+}
+
+# Commits wait for the standby only once the checkpointer has read the setting. The standby has all
+# acknowledged commits when it has flushed the position after that.
+mark_position() {
+    [ "$(sql "$run" -c 'SHOW synchronous_standby_names')" = "$standby_name" ] &&
+        sql "$run" -c CHECKPOINT -c CHECKPOINT -c 'SELECT pg_current_wal_flush_lsn()' >"$run/position"
+}
