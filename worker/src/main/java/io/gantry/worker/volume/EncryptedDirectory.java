@@ -44,7 +44,7 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
         VolumeStore.extend(file(), fileBytes(bytes));
         encryption.format(file(), passphrase);
         // The log is written in full, so it has the least size.
-        Programs.run("mkfs.xfs", "-q", "-K", "-m", "reflink=1", "-l", "size=64m", encryption.open(file(), passphrase));
+        FileSystems.createXfs(encryption.open(file(), passphrase), "-K", "-m", "reflink=1", "-l", "size=64m");
         unlock(passphrase);
     }
 

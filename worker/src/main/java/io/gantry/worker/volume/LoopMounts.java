@@ -63,10 +63,9 @@ final class LoopMounts {
 
     static void format(Path image, String type) throws IOException, InterruptedException {
         if (requireSupported(type).equals("xfs")) {
-            Programs.run("mkfs.xfs", "-q", image);
+            FileSystems.createXfs(image);
         } else {
-            // No blocks are reserved for root, and those of a new sparse file are zero already.
-            Programs.run("mkfs." + type, "-q", "-m", "0", "-E", "lazy_journal_init=1", image);
+            FileSystems.createExt(type, image);
         }
     }
 
