@@ -71,7 +71,15 @@ public final class ImagesCommand {
                     return false;
                 }
                 try (InputStream context = Files.newInputStream(directory.resolve("context.tar"))) {
-                    engine.build(version.localImage(), LABEL, version.major(), context);
+                    engine.buildAndCheck(
+                            version.localImage(),
+                            LABEL,
+                            version.major(),
+                            context,
+                            Files.readString(directory.resolve("check.sh")));
+                } catch (Failure unusable) {
+                    System.err.println(unusable.getMessage());
+                    return false;
                 }
                 System.out.println("Built " + version.localImage());
                 return true;

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Packs an engine with this machine's shell and C library into DIRECTORY/context.tar, and installs nothing.
 # The engine comes from the distribution if that has the version, else from conda-forge.
+# DIRECTORY/check.sh fails in the image unless its programs run.
 #
 # usage: assemble.sh DIRECTORY ENGINE VERSION
 set -euo pipefail
@@ -25,6 +26,23 @@ unpack() {
         dpkg-deb --fsys-tarfile "$package" | tar -x -C "$1" --keep-directory-symlink --exclude=./usr/share/{doc,man,locale}
         rm -- "$package"
     done
+}
+
+# Prints packages, and for each that has no program of its own those that apt would install with it.
+# Ubuntu's coreutils, for example, only depends on a package of links to one of two implementations.
+with_providers() {
+    local package
+    mkdir probe
+    for package; do
+        echo "$package"
+        unpack probe "$package"
+        if [ -z "$(find probe -type f -path '*bin/*' -print -quit)" ]; then
+            LC_ALL=C apt-get -s -o Dir::State::status=/dev/null --no-install-recommends install "$package" |
+                sed -n 's/^Inst \([^ ]*\) .*/\1/p' | grep -vxE 'apt|dpkg|debconf|base-files|(lib)?perl.*'
+        fi
+        rm -rf probe/*
+    done
+    rmdir probe
 }
 
 # LLVM serves only PostgreSQL's optional JIT.
@@ -66,7 +84,7 @@ bootstrap() {
 debian=() conda=() tools=() entry_point=
 case $engine in
     elasticmq) conda=(openjdk=21) tools=(mvn) ;;
-    java) conda=("openjdk=${version%.al2}") tools=(mvn) ;;
+    java) conda=("openjdk=${version%.al*}") tools=(mvn) ;;
     nodejs) conda=("nodejs=$version") tools=(cmake g++ make) ;;
     provided) ;;
     postgres) debian=("postgresql-$version" "postgresql-client-$version") conda=("postgresql=$version") ;;
@@ -78,7 +96,8 @@ esac
 for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || fail "Building the image of $engine needs $tool."; done
 
 command -v apt-get >/dev/null || fail 'Building an image needs Debian or Ubuntu.'
-base=(bash coreutils dash grep libc-bin sed tzdata util-linux)
+with_providers bash coreutils dash grep libc-bin sed util-linux >base.txt
+mapfile -t base < <(sort -u base.txt - <<<tzdata)
 offered=$(LC_ALL=C apt-cache policy "${debian[0]:-no-package}" | sed -n '3s/ *Candidate: \([0-9]*:\)\?//p')
 if [[ $offered == "$version".* || $engine == provided ]]; then
     unpack_with_libraries "${base[@]}" "${debian[@]}"
@@ -123,3 +142,17 @@ ENV PATH=/opt/engine/bin:/usr/lib/postgresql/$version/bin:/usr/sbin:/usr/bin LAN
 $entry_point
 END
 tar -cf context.tar Dockerfile root
+
+case $engine in
+    postgres) programs=(postgres initdb psql pg_basebackup pg_rewind) ;;
+    mariadb) programs=(mariadbd mariadb) ;;
+    mysql) programs=(mysqld mysql) ;;
+    valkey) programs=(valkey-server valkey-cli) ;;
+    nodejs) programs=(node) ;;
+    *) programs=() ;;
+esac
+{
+    echo 'sh -c "touch /tmp/file"'
+    printf '%s --version\n' cat chown cp date env grep mkdir mv rm sed setpriv sleep stat sync timeout "${programs[@]}"
+    if [[ $engine == java || $engine == elasticmq ]]; then echo 'java -version'; fi
+} >check.sh
