@@ -105,7 +105,7 @@ final class FunctionsIT {
     echo $image
     """, SharedInstallation.IMAGE, directory.toString());
         String runtime =
-                "api=http://$AWS_LAMBDA_RUNTIME_API/2018-06-01/runtime/invocation; while id=$(wget -SqO- $api/next 2>&1 | sed -n 's/.*Request-Id: //p'); do wget -qO- --post-data 7 $api/$id/response; done";
+                "api=http://$AWS_LAMBDA_RUNTIME_API/2018-06-01/runtime/invocation; while id=$(wget -SqO- $api/next 2>&1 | sed -n 's/.*Request-Id: //p'); do wget -qO- --post-data $(touch /tmp/file && echo 7) $api/$id/response; done";
         on.lambda.createFunction(r -> r.functionName("image")
                 .role(on.role)
                 .packageType("Image")

@@ -30,6 +30,9 @@ public final class FunctionCalls {
     public static final String TIMED_OUT = "timed-out";
     public static final String EXITED = "exited";
 
+    /** The container did not run within {@link #MAX_START_TIME}. */
+    public static final String NOT_STARTED = "not-started";
+
     /** The port of the Runtime API on the loopback of each environment. */
     public static final int PORT = 9001;
 

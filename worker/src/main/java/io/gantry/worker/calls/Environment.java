@@ -48,7 +48,8 @@ final class Environment {
         started.complete(true);
     }
 
-    Outcome invoke(Invocation invocation, Body payload) throws InterruptedException {
+    /** The function's timeout counts only once its container runs. */
+    Outcome invoke(Invocation invocation, Body payload, Duration maxStartTime) throws InterruptedException {
         var call = new Pending(invocation, payload, new CompletableFuture<>(), new CompletableFuture<>());
         synchronized (this) {
             if (ended.isDone()) {
@@ -58,8 +59,9 @@ final class Environment {
             notifyAll();
         }
         Duration timeout = Duration.ofSeconds(invocation.timeoutSeconds());
-        if (!(await(started, FunctionCalls.MAX_START_TIME)
-                && await(CompletableFuture.anyOf(call.delivered(), call.outcome()), MAX_INIT_TIME.plus(timeout))
+        if (!await(started, maxStartTime)) {
+            end(Outcome.of(FunctionCalls.NOT_STARTED));
+        } else if (!(await(CompletableFuture.anyOf(call.delivered(), call.outcome()), MAX_INIT_TIME.plus(timeout))
                 && await(call.outcome(), timeout))) {
             end(Outcome.of(FunctionCalls.TIMED_OUT));
         }

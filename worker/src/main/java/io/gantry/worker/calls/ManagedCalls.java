@@ -27,6 +27,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ManagedCalls {
     private static final String AUTHORITY_FILE = "/var/gantry-ca.pem";
+    private static final String AUTHORITY_DIRECTORY = "/var/gantry-ca";
+
+    /** OpenSSL trusts these besides its file of authorities. The last two are the defaults of distributions. */
+    private static final String TRUSTED_DIRECTORIES = AUTHORITY_DIRECTORY + ":/etc/pki/tls/certs:/etc/ssl/certs";
 
     /** What a function's container gets; the mounts are by their paths in it. */
     public record Additions(Map<String, String> variables, Map<String, Path> mounts) {}
@@ -83,7 +87,8 @@ public final class ManagedCalls {
                 slot.environment()
                         .invoke(
                                 JsonMapper.shared().readValue(request.argument(), FunctionCalls.Invocation.class),
-                                body);
+                                body,
+                                FunctionCalls.MAX_START_TIME);
             case FunctionCalls.INITIALIZE -> {
                 slot.setup().complete(JsonMapper.shared().readValue(body.stream(), Setup.class));
                 yield prepare(slot, null);
@@ -114,6 +119,7 @@ public final class ManagedCalls {
         Path authority = Files.writeString(Files.createTempFile(directory, "ca", ".pem"), setup.authority());
         mounts.put(
                 AUTHORITY_FILE, Files.setPosixFilePermissions(authority, PosixFilePermissions.fromString("rw-r--r--")));
+        mounts.put(AUTHORITY_DIRECTORY + '/' + LoopbackTls.hashedName(setup.authority()), authority);
         slot.environment().onEnd(() -> FileUtils.deleteQuietly(authority.toFile()));
         slot.mounts().complete(mounts);
         return Outcome.of(FunctionCalls.OK);
@@ -161,6 +167,10 @@ public final class ManagedCalls {
         var variables = new TreeMap<>(setup.variables());
         variables.put("AWS_LAMBDA_RUNTIME_API", "127.0.0.1:" + FunctionCalls.PORT);
         variables.putIfAbsent("NODE_EXTRA_CA_CERTS", AUTHORITY_FILE);
+        // Some TLS libraries of other languages would then trust only these directories, or fail on a list.
+        if (variables.getOrDefault("AWS_EXECUTION_ENV", "").startsWith("AWS_Lambda_python")) {
+            variables.putIfAbsent("SSL_CERT_DIR", TRUSTED_DIRECTORIES);
+        }
         return new Additions(variables, mounts);
     }
 

@@ -2,7 +2,6 @@ package io.gantry.worker.calls;
 
 import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.stream.FunctionCalls;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,21 +11,20 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import org.apache.commons.io.IOUtils;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpVersion;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
 import org.apache.hc.core5.http.io.entity.InputStreamEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,29 +39,40 @@ final class RuntimeApi {
     private static final Pattern RESULT =
             Pattern.compile("POST /2018-06-01/runtime/invocation/([^/]+)/(response|error)");
     private static final int MAX_SOCKETS = 8;
-    private static final int MAX_REPORT_BYTES = 60_000;
+    private static final int MAX_RELAYED_BYTES = 60_000;
     private static final String TOO_LARGE =
             "{\"errorType\":\"Function.ResponseSizeTooLarge\",\"errorMessage\":\"Response payload size exceeded maximum allowed payload size (6291456 bytes).\"}";
 
     private final Environment environment;
-    private final TaskNetwork network;
+    private final Relay relay;
+    private final String keyStore;
     private final Path spool;
     private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
 
-    private RuntimeApi(Environment environment, TaskNetwork network, Path spool) {
+    /** Passes a custom resource's response on to a node. The outcome's verb is the status. */
+    interface Relay {
+        Outcome put(String path, Body body) throws IOException;
+    }
+
+    RuntimeApi(Environment environment, Relay relay, Path spool, String keyStore) {
         this.environment = environment;
-        this.network = network;
+        this.relay = relay;
+        this.keyStore = keyStore;
         this.spool = spool;
     }
 
     /** Listens until the environment ends, and then closes the network. */
     static void start(Environment environment, TaskNetwork network, Path spool, String keyStore) throws IOException {
-        var api = new RuntimeApi(environment, network, spool);
+        var api = new RuntimeApi(
+                environment,
+                (path, body) -> network.send("PUT", path, Map.of("Connection", "close"), body),
+                spool,
+                keyStore);
         try {
-            api.listen(FunctionCalls.PORT, null);
+            api.listen(network.listen(FunctionCalls.PORT));
             // The usual Node.js handlers send a custom resource's response there, whatever its URL
             // says.
-            api.listen(443, keyStore);
+            api.listen(network.listen(443));
         } finally {
             environment.onEnd(() -> {
                 api.sockets.forEach(IOUtils::closeQuietly);
@@ -72,8 +81,7 @@ final class RuntimeApi {
         }
     }
 
-    private void listen(int port, @Nullable String keyStore) throws IOException {
-        ServerSocket server = network.listen(port);
+    private void listen(ServerSocket server) {
         sockets.add(server);
         Thread.startVirtualThread(() -> {
             try {
@@ -83,7 +91,7 @@ final class RuntimeApi {
                         socket.close();
                     } else {
                         sockets.add(socket);
-                        Thread.startVirtualThread(() -> serve(socket, keyStore));
+                        Thread.startVirtualThread(() -> serve(socket));
                     }
                 }
             } catch (IOException closed) {
@@ -92,43 +100,44 @@ final class RuntimeApi {
         });
     }
 
-    private static Socket secure(Socket socket, String keyStore) throws IOException, GeneralSecurityException {
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(new ByteArrayInputStream(Base64.getDecoder().decode(keyStore)), new char[0]);
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, new char[0]);
-        var context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), null, null);
-        return context.getSocketFactory().createSocket(socket, null, true);
-    }
-
-    private void serve(Socket socket, @Nullable String keyStore) {
+    /** Serves one connection, with TLS if the client begins with it: Python's crhelper ignores the URL's scheme. */
+    void serve(Socket socket) {
         try (socket;
-                var connection = new RuntimeConnection(keyStore == null ? socket : secure(socket, keyStore))) {
+                var connection = RuntimeConnection.accept(socket, keyStore)) {
             socket.setTcpNoDelay(true);
-
-            for (var request = connection.receiveRequestHeader();
-                    request != null;
-                    request = connection.receiveRequestHeader()) {
-                if (request.containsHeader("Expect")) {
-                    connection.sendResponseHeader(new BasicClassicHttpResponse(100));
-                    connection.flush();
-                }
-                connection.receiveRequestEntity(request);
-                ClassicHttpResponse response;
-                try (InputStream body = connection.body(request)) {
-                    response = answer(request, body);
-                    body.transferTo(OutputStream.nullOutputStream());
-                }
-                connection.sendResponseHeader(response);
-                connection.sendResponseEntity(response);
-                connection.flush();
+            ClassicHttpRequest request = connection.receiveRequestHeader();
+            while (request != null && exchange(connection, request)) {
+                request = connection.receiveRequestHeader();
             }
         } catch (IOException | HttpException | GeneralSecurityException | InterruptedException ended) {
             log.atDebug().setCause(ended).log("a runtime's connection ended");
         } finally {
             sockets.remove(socket);
         }
+    }
+
+    /** Returns whether the connection stays open. */
+    private boolean exchange(RuntimeConnection connection, ClassicHttpRequest request)
+            throws IOException, HttpException, InterruptedException {
+        if (request.containsHeader("Expect")) {
+            connection.sendResponseHeader(new BasicClassicHttpResponse(100));
+            connection.flush();
+        }
+        connection.receiveRequestEntity(request);
+        ClassicHttpResponse response;
+        try (InputStream body = connection.body(request)) {
+            response = answer(request, body);
+            body.transferTo(OutputStream.nullOutputStream());
+        }
+        boolean persistent = HttpVersion.HTTP_1_1.equals(request.getVersion())
+                && DefaultConnectionReuseStrategy.INSTANCE.keepAlive(request, response, HttpCoreContext.create());
+        if (!persistent) {
+            response.addHeader("Connection", "close");
+        }
+        connection.sendResponseHeader(response);
+        connection.sendResponseEntity(response);
+        connection.flush();
+        return persistent;
     }
 
     private ClassicHttpResponse answer(ClassicHttpRequest request, InputStream body)
@@ -139,25 +148,34 @@ final class RuntimeApi {
             return response(complete(result.group(1), result.group(2).equals("error"), body), Body.of("{}"));
         }
         if (route.startsWith("PUT " + AwsEndpoints.RESPONSE_PATH)) {
-            Outcome passed = network.send(
-                    "PUT", request.getPath(), Map.of("Connection", "close"), Body.read(body, MAX_REPORT_BYTES, spool));
+            Outcome passed = relay.put(request.getPath(), Body.read(body, MAX_RELAYED_BYTES, spool));
             return response(Integer.parseInt(passed.verb()), passed.body());
         }
         return switch (route) {
             case "GET /2018-06-01/runtime/invocation/next" -> next();
             case "POST /2018-06-01/runtime/init/error" -> {
-                environment.end(new Outcome(FunctionCalls.ERROR, "", Body.read(body, MAX_REPORT_BYTES, spool)));
-                yield response(202, Body.of("{}"));
+                Body report = payload(body);
+                environment.end(new Outcome(FunctionCalls.ERROR, "", report == null ? Body.of(TOO_LARGE) : report));
+                yield response(report == null ? 413 : 202, Body.of("{}"));
             }
             default ->
                 response(404, Body.of("{\"errorMessage\":\"Gantry serves the Runtime API only, and no extensions.\"}"));
         };
     }
 
-    private int complete(String requestId, boolean failed, InputStream in) throws IOException {
+    /** Null if it is too large. */
+    private @Nullable Body payload(InputStream in) throws IOException {
         Body body = Body.read(in, FunctionCalls.MAX_PAYLOAD_BYTES + 1, spool);
         if (body.length() > FunctionCalls.MAX_PAYLOAD_BYTES) {
             body.close();
+            return null;
+        }
+        return body;
+    }
+
+    private int complete(String requestId, boolean failed, InputStream in) throws IOException {
+        Body body = payload(in);
+        if (body == null) {
             environment.complete(requestId, new Outcome(FunctionCalls.ERROR, "", Body.of(TOO_LARGE)));
             return 413;
         }

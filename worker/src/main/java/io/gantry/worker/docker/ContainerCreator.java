@@ -134,12 +134,15 @@ final class ContainerCreator {
             SelinuxLabels.relabelMounts(host);
         }
         String pauseId = shared.pauseId();
+        String id;
         if (kind != ContainerEngineKind.PODMAN || vpc == null || pauseId == null) {
-            return create(order, command);
+            id = create(order, command);
+        } else {
+            PodmanAwsvpc.beforeCreate(client, command, pauseId, vpc);
+            id = create(order, command);
+            PodmanAwsvpc.afterCreate(client, id, vpc);
         }
-        PodmanAwsvpc.beforeCreate(client, command, pauseId, vpc);
-        String id = create(order, command);
-        PodmanAwsvpc.afterCreate(client, id, vpc);
+        calls.created(task, id);
         return id;
     }
 

@@ -15,12 +15,16 @@ import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.StreamPeer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Connects the containers of engines and functions to {@link ManagedCalls}. */
 final class DockerCalls implements ContainerStreams.Calls {
     private static final Logger log = LoggerFactory.getLogger(DockerCalls.class);
+    private static final int STICKY_AND_WRITABLE = 01777;
 
     private final DockerClient client;
     private final @Nullable ManagedCalls calls;
@@ -99,6 +104,25 @@ final class DockerCalls implements ContainerStreams.Calls {
                         .withTarget(each.getKey())
                         .withReadOnly(true))
                 .toList());
+    }
+
+    /** Gives a function's new container a {@code /tmp} that it can write, whatever its image has there. */
+    void created(AcsTask task, String id) throws IOException {
+        if (!isFunction(task)) {
+            return;
+        }
+        // Unlike a mount, the container's layer counts as ephemeral storage, and not as memory.
+        var archive = new ByteArrayOutputStream();
+        try (var tar = new TarArchiveOutputStream(archive)) {
+            var directory = new TarArchiveEntry("tmp/");
+            directory.setMode(STICKY_AND_WRITABLE);
+            tar.putArchiveEntry(directory);
+            tar.closeArchiveEntry();
+        }
+        client.copyArchiveToContainerCmd(id)
+                .withRemotePath("/")
+                .withTarInputStream(new ByteArrayInputStream(archive.toByteArray()))
+                .exec();
     }
 
     /** Kills a function's container when its environment ends, or at once if a restart of the worker has ended it. */

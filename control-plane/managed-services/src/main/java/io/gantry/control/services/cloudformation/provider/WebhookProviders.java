@@ -152,8 +152,8 @@ public final class WebhookProviders {
             throw new ResourceException(
                     "Function not found, and the setting 'functions' has no address for " + functionArn + '.');
         }
-        // The function's worker passes the response on. Only Node.js can be given another authority
-        // to trust.
+        // The function's worker passes the response on. Most clients would not trust its certificate, so they get an
+        // HTTP URL, whose port also takes TLS.
         return new Target(
                 String.valueOf(function.config().runtimeAsString()).startsWith("nodejs")
                         ? "https://127.0.0.1"
