@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 @Execution(ExecutionMode.CONCURRENT)
 final class ManagedServicesIT {
     /** Answers with the event in upper case. The image has no HTTP client but bash. */
-    private static final String BOOTSTRAP = """
+    static final String BOOTSTRAP = """
             #!/bin/bash
             set -e
             exec 3<>"/dev/tcp/${AWS_LAMBDA_RUNTIME_API/://}"

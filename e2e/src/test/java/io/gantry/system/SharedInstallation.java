@@ -97,6 +97,13 @@ final class SharedInstallation {
         }
     }
 
+    /** Restarts the nodes with a setting, or without it if the value is null. */
+    void restartNodesWith(String variable, String value) throws IOException, InterruptedException {
+        settings.compute(variable, (_, _) -> value);
+        Result restart = gantry.run("restart", "n1", "n2", "n3");
+        assertThat(restart.code()).as(restart.output()).isZero();
+    }
+
     /** Kills the leader and starts it again. */
     void killLeader() throws IOException, InterruptedException {
         var leader = Pattern.compile("(?m)^(n\\d) +leader")

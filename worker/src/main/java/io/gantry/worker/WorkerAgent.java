@@ -290,6 +290,7 @@ public final class WorkerAgent implements AutoCloseable {
         streams = carrier;
         tasks.watchDisks(watchedDirectories);
         tasks.sendNodesTo(new NodeUpdates(nodes, config.caFile()));
+        tasks.sendImagesTo(containers::keepImages);
         tasks.streamTo(carrier::begin);
         tasks.sendVolumesTo(volumes::update);
         if (networks != null) {

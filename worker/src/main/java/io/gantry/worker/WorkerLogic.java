@@ -154,6 +154,11 @@ public final class WorkerLogic {
         session.sendNodesTo(receiver);
     }
 
+    /** Where the images that managed tasks need go. */
+    public void sendImagesTo(Consumer<List<String>> receiver) {
+        session.sendImagesTo(receiver);
+    }
+
     /** Whether it has a session with the control plane. May be called from any thread. */
     public boolean isConnected() {
         return session.isConnected();

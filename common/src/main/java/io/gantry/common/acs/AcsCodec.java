@@ -31,6 +31,7 @@ public final class AcsCodec {
             AcsMessage.GantryNetworkMessage.class,
             AcsMessage.GantryBalancerMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,
+            AcsMessage.GantryImagesMessage.class,
             AcsMessage.GantryVolumeMessage.class,
             AcsMessage.GantryVolumeStatusMessage.class));
 

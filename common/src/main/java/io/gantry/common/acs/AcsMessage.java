@@ -415,6 +415,17 @@ public sealed interface AcsMessage {
     }
 
     /**
+     * Gantry's extension, server to agent: all images that databases, caches, queues and functions need, which the
+     * worker must not remove. Only for workers of the Fargate pool; it is not acknowledged. Workers of release 0.3.0
+     * ignore it.
+     */
+    record GantryImagesMessage(List<String> images) implements AcsMessage {
+        public GantryImagesMessage {
+            images = List.copyOf(images);
+        }
+    }
+
+    /**
      * Gantry's extension, server to agent: all volumes and jobs of the worker. Sent after each change and each connect,
      * only to workers with {@link #CAPABILITY} or {@link #BACKUP_CAPABILITY}; it is not acknowledged.
      */

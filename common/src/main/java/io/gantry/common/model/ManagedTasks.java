@@ -10,6 +10,9 @@ public final class ManagedTasks {
     /** A variable that names an image which a worker uses in place of the container's, if it has it. */
     public static final String LOCAL_IMAGE = "GANTRY_LOCAL_IMAGE";
 
+    /** A variable with an opaque value. For each value, a worker tries once to replace its copy of the image. */
+    public static final String IMAGE_REFRESH = "GANTRY_IMAGE_REFRESH";
+
     /** The name of the container of a Lambda function. */
     public static final String FUNCTION = "function";
 

@@ -46,6 +46,7 @@ public final class TestRegistry implements AutoCloseable {
     private final AtomicInteger cuts = new AtomicInteger();
     private volatile int failureStatus = 500;
     private volatile boolean stalls;
+    private volatile boolean throttles;
     private volatile @Nullable String authorization;
     public final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -115,14 +116,18 @@ public final class TestRegistry implements AutoCloseable {
 
     /** Puts an image with one file there; returns its digest. */
     public String put(String repository, String tag, String file, byte[] content) throws IOException {
-        byte[] layer = tar(file, content);
+        return put(repository, tag, tar(file, content), "{\"Cmd\":[\"/content\"]}");
+    }
+
+    /** Puts an image with one layer and the JSON of a container's settings there; returns its digest. */
+    public String put(String repository, String tag, byte[] layer, String settings) throws IOException {
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
             zip.write(layer);
         }
-        byte[] config = ("{\"architecture\":\"amd64\",\"os\":\"linux\",\"config\":{\"Cmd\":[\"/content\"]},"
+        byte[] config = ("{\"architecture\":\"amd64\",\"os\":\"linux\",\"config\":%s,"
                         + "\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[\"%s\"]}}")
-                .formatted(digest(layer))
+                .formatted(settings, digest(layer))
                 .getBytes(StandardCharsets.UTF_8);
         blobs.put(digest(config), config);
         blobs.put(digest(zipped.toByteArray()), zipped.toByteArray());
@@ -141,6 +146,11 @@ public final class TestRegistry implements AutoCloseable {
     public void fail(int times, int status) {
         failures.set(times);
         failureStatus = status;
+    }
+
+    /** Sets whether each request gets status 429. */
+    public void throttle(boolean all) {
+        throttles = all;
     }
 
     /** Layers are promised and never come. */
@@ -170,7 +180,9 @@ public final class TestRegistry implements AutoCloseable {
             return;
         }
         requests.add(exchange.getRequestMethod() + ' ' + path);
-        if (path.isEmpty()) {
+        if (throttles) {
+            say(exchange, 429, "TOOMANYREQUESTS", "too many requests");
+        } else if (path.isEmpty()) {
             say(exchange, 200, "", "");
         } else if (path.contains("/manifests/")) {
             manifest(exchange, path.replace("/manifests/", ":"));

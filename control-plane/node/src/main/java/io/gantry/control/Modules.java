@@ -83,6 +83,7 @@ import io.gantry.control.services.kms.KmsModule;
 import io.gantry.control.services.kms.core.KmsState;
 import io.gantry.control.services.lambda.LambdaModule;
 import io.gantry.control.services.lambda.core.LambdaState;
+import io.gantry.control.services.lambda.runtime.FunctionTasks;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
@@ -171,6 +172,9 @@ public final class Modules implements Schema.Source {
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
         var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
+        ecs.sessions()
+                .keepImages(
+                        region -> FunctionTasks.images(region, choices.engines().images()));
         List<ServiceModule> own = List.of(
                 ecs,
                 new EbsModule(node, new InstanceHosts()),

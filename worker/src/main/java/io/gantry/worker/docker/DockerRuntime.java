@@ -353,6 +353,11 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     @Override
+    public void keepImages(List<String> needed) {
+        images.keep(needed);
+    }
+
+    @Override
     public void removeStray(AgentAction.RemoveStray order) {
         work.begin(order.key(), Stage.STOP, () -> creator.removeStray(order.key(), order.runtimeId()));
     }

@@ -261,6 +261,11 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     @Override
+    public void keepImages(List<String> images) {
+        engine.keepImages(images);
+    }
+
+    @Override
     public Map<ContainerKey, ContainerUsage> usage() {
         return engine.usage();
     }

@@ -62,6 +62,9 @@ public interface ContainerRuntime extends AutoCloseable {
      */
     default void cleanUp(Supplier<? extends Collection<AcsTask>> known) {}
 
+    /** Replaces the list of images that {@link #cleanUp} keeps for managed tasks; returns at once. */
+    default void keepImages(List<String> images) {}
+
     /** What the running containers use. Blocks, for seconds at worst. */
     Map<ContainerKey, ContainerUsage> usage();
 

@@ -36,6 +36,7 @@ final class AcsChannel implements Link.Handler {
     private final LeaseHeartbeats leases;
     private Consumer<List<FileSystemKey>> deletions = _ -> {};
     private Consumer<List<String>> nodes = _ -> {};
+    private Consumer<List<String>> images = _ -> {};
 
     /** Changes of tasks that a full disk has not taken yet, in their order. */
     private final Queue<Runnable> unsaved = new ArrayDeque<>();
@@ -57,6 +58,10 @@ final class AcsChannel implements Link.Handler {
 
     void sendNodesTo(Consumer<List<String>> receiver) {
         nodes = receiver;
+    }
+
+    void sendImagesTo(Consumer<List<String>> receiver) {
+        images = receiver;
     }
 
     Link link() {
@@ -138,6 +143,7 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryNetworkMessage network -> parts.tasks().updateNetworks(network);
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
+            case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.PerformUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.AttachTaskNetworkInterfacesMessage attach ->

@@ -134,6 +134,11 @@ public final class ControlPlaneSession {
         acs.sendNodesTo(receiver);
     }
 
+    /** Where the images that managed tasks need go. */
+    public void sendImagesTo(Consumer<List<String>> receiver) {
+        acs.sendImagesTo(receiver);
+    }
+
     private void registrationAnswered(FrontEnd.Answer answer) {
         switch (answer) {
             case FrontEnd.Answer.Success(JsonNode body) -> {

@@ -47,10 +47,17 @@ public final class ContainerImages {
             pulledAs.put(order.key(), local);
             return new AgentEvent.Pulled(order.key(), null, null);
         }
-        List<Source> sources = sources(order, own);
-        Resolved resolved = order.task().onFargate() ? new FargateImages(images).resolve(sources) : provide(sources);
+        Resolved resolved = resolve(order, sources(order, own));
         pulledAs.put(order.key(), resolved.image());
         return new AgentEvent.Pulled(order.key(), resolved.digest(), resolved.fallback());
+    }
+
+    private Resolved resolve(AgentAction.Pull order, List<Source> sources) throws IOException, InterruptedException {
+        if (ManagedTasks.owns(order.task().arn())) {
+            return new ManagedImages(images)
+                    .resolve(sources, order.container().environment().get(ManagedTasks.IMAGE_REFRESH));
+        }
+        return order.task().onFargate() ? new FargateImages(images).resolve(sources) : provide(sources);
     }
 
     /** The image that {@code gantry images engines} has built for a database or cache, if any. */
@@ -107,6 +114,15 @@ public final class ContainerImages {
             }
         }
         return pulledAs.getOrDefault(order.key(), image);
+    }
+
+    /** Protects images from the cleaner, also under their names at the mirrors. */
+    public void keep(List<String> needed) {
+        var _ = images.memory()
+                .keep(needed.stream()
+                        .flatMap(image -> Stream.concat(
+                                Stream.of(image), mirrored(image).stream().map(Source::image)))
+                        .toList());
     }
 
     public void forget(AcsTask task) {

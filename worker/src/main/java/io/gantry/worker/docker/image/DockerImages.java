@@ -10,6 +10,8 @@ import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,11 @@ public final class DockerImages {
     private static final Logger log = LoggerFactory.getLogger(DockerImages.class);
     private static final double BACKOFF = 1.5;
     private static final double JITTER = 0.2;
+
+    /** The limits of a pull whose task can start without it. */
+    private static final Duration MAX_REFRESH_SILENCE = Duration.ofSeconds(10);
+
+    private static final Duration MAX_REFRESH_TIME = Duration.ofMinutes(3);
 
     private final DockerClient client;
     private final PullBehavior behavior;
@@ -53,7 +60,20 @@ public final class DockerImages {
     }
 
     /** Identifies a pull in progress. Access depends on the login, so different logins share no pull. */
-    private record PullKey(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
+    private record PullKey(String image, @Nullable RegistryLogin login, ImageAccess access, Retries retries) {}
+
+    /** Which failures of a pull are retried. */
+    private enum Retries {
+        ALL,
+        /** A copy serves if the registry cannot be reached. */
+        IF_REACHABLE,
+        /** A copy serves after any failure, so the pull also has short time limits. */
+        NONE;
+
+        static Retries of(boolean hasCopy) {
+            return hasCopy ? IF_REACHABLE : ALL;
+        }
+    }
 
     /**
      * The engine's copy of an image.
@@ -64,17 +84,26 @@ public final class DockerImages {
      */
     record Copy(String id, @Nullable String digest, boolean local, boolean preferred, boolean needsLogin) {}
 
-    /** The copy that a task may use; null if there is none. */
+    /** The copy that a task may use if the pull behaviour allows any; null if there is none. */
     @Nullable Copy copyOf(String image, ImageAccess access) {
+        return behavior == PullBehavior.ALWAYS ? null : accessibleCopy(image, access);
+    }
+
+    /** The same whatever the pull behaviour is. */
+    @Nullable Copy accessibleCopy(String image, ImageAccess access) {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
-        if (here == null || behavior == PullBehavior.ALWAYS || use == ImageAccess.Use.DENIED) {
+        if (here == null || use == ImageAccess.Use.DENIED) {
             return null;
         }
         boolean local =
                 ImageName.of(image).digestAmong(here.getRepoDigests()) == null && !memory.wasPulled(id(here), image);
         return new Copy(
                 id(here), cachedDigest(image, here), local, isGoodEnough(image), use == ImageAccess.Use.WITH_LOGIN);
+    }
+
+    PulledImages memory() {
+        return memory;
     }
 
     void markUsed(Copy copy) {
@@ -92,9 +121,14 @@ public final class DockerImages {
                 .anyMatch(pullKey -> pullKey.image().equals(image) && (login == null || login.equals(pullKey.login())));
         if (joins && ImageName.of(image).digest() == null) {
             // The pull that this joins may have read the tag before it moved.
-            var _ = pullWithLogins(image, login, access, hasCopy);
+            var _ = pullWithLogins(image, login, access, Retries.of(hasCopy));
         }
-        return pullWithLogins(image, login, access, hasCopy);
+        return pullWithLogins(image, login, access, Retries.of(hasCopy));
+    }
+
+    /** Makes one short attempt to pull what the name means now, and returns its digest. */
+    @Nullable String refresh(String image, @Nullable RegistryLogin login, ImageAccess access) throws InterruptedException {
+        return pullWithLogins(image, login, access, Retries.NONE);
     }
 
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
@@ -112,7 +146,7 @@ public final class DockerImages {
         RegistryLogin asked = source.login();
         try {
             return pullWithLogins(
-                    image, asked, access, behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED);
+                    image, asked, access, Retries.of(behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED));
         } catch (NamedFailureException failure) {
             if (here == null
                     || behavior == PullBehavior.ALWAYS
@@ -142,19 +176,19 @@ public final class DockerImages {
 
     /** Tries the task's login, then that of the engine. */
     private @Nullable String pullWithLogins(
-            String image, @Nullable RegistryLogin ofTask, ImageAccess access, boolean hasCopy)
+            String image, @Nullable RegistryLogin ofTask, ImageAccess access, Retries retries)
             throws InterruptedException {
         if (ofTask == null) {
-            return startOrJoinPull(new PullKey(image, engineLogin(image), access, hasCopy));
+            return startOrJoinPull(new PullKey(image, engineLogin(image), access, retries));
         }
         try {
-            return startOrJoinPull(new PullKey(image, ofTask, access, hasCopy));
+            return startOrJoinPull(new PullKey(image, ofTask, access, retries));
         } catch (NamedFailureException failure) {
             RegistryLogin ofEngine = PullErrors.isDenied(failure) ? engineLogin(image) : null;
             if (ofEngine == null) {
                 throw failure;
             }
-            return startOrJoinPull(new PullKey(image, ofEngine, access, hasCopy));
+            return startOrJoinPull(new PullKey(image, ofEngine, access, retries));
         }
     }
 
@@ -254,16 +288,23 @@ public final class DockerImages {
     }
 
     private @Nullable String pullWithRetries(PullKey pullKey) throws IOException, InterruptedException {
+        if (pullKey.retries() == Retries.NONE) {
+            // It takes no slot, as pulls from a registry that hangs can hold all of them.
+            return pull(
+                    pullKey,
+                    Collections.min(List.of(settings.inactivity(), MAX_REFRESH_SILENCE)),
+                    Collections.min(List.of(settings.limit(), MAX_REFRESH_TIME)));
+        }
         slots.acquire();
         try {
             double pause = settings.firstPause().toMillis();
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return pull(pullKey);
+                    return pull(pullKey, settings.inactivity(), settings.limit());
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
                             || !PullErrors.isRetryable(failure)
-                            || (PullErrors.isUnreachable(failure) && pullKey.hasCopy())) {
+                            || (PullErrors.isUnreachable(failure) && pullKey.retries() == Retries.IF_REACHABLE)) {
                         throw failure;
                     }
                     log.atWarn()
@@ -281,7 +322,8 @@ public final class DockerImages {
         }
     }
 
-    private @Nullable String pull(PullKey pullKey) throws IOException, InterruptedException {
+    private @Nullable String pull(PullKey pullKey, Duration inactivity, Duration limit)
+            throws IOException, InterruptedException {
         ImageName name = ImageName.of(pullKey.image());
         InspectImageResponse before = inspect(pullKey.image());
         log.atInfo().addKeyValue("image", pullKey.image()).log("pull begins");
@@ -297,7 +339,7 @@ public final class DockerImages {
         }
         try (PullProgress progress = new PullProgress(pullKey.image())) {
             command.exec(progress);
-            progress.await(settings.inactivity(), settings.limit());
+            progress.await(inactivity, limit);
             return remember(pullKey, before, progress);
         }
     }

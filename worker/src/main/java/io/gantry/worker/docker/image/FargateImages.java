@@ -38,7 +38,8 @@ final class FargateImages {
     record Resolved(
             String image, @Nullable String digest, @Nullable ImageFallback fallback) {}
 
-    private record Cached(Source source, DockerImages.Copy copy) {
+    /** A source's copy. */
+    record Cached(Source source, DockerImages.Copy copy) {
         boolean isLocal() {
             return !source.access().equals(ImageAccess.AUTHORIZED) && (copy.local() || mayBeLocalBuild());
         }

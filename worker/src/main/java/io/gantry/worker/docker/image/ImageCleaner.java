@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +40,16 @@ public final class ImageCleaner {
         }
         Set<ImageName> needed = names(wanted.get());
         needed.addAll(names(settings.kept()));
+        needed.addAll(names(memory.kept()));
+        // An image of the installation's registry is pulled under the name of a node.
+        Set<String> digests = needed.stream()
+                .flatMap(name -> Stream.ofNullable(name.digest()))
+                .collect(Collectors.toSet());
         int removed = 0;
         for (PulledImages.Entry one : memory.ours()) {
-            boolean isNeeded =
-                    inUse.contains(one.id()) || names(one.names()).stream().anyMatch(needed::contains);
+            boolean isNeeded = inUse.contains(one.id())
+                    || names(one.names()).stream()
+                            .anyMatch(name -> needed.contains(name) || digests.contains(name.tagOrDigest()));
             boolean isOld =
                     nowMillis - one.pulledAtMillis() >= settings.minimumAge().toMillis();
             if (isNeeded) {

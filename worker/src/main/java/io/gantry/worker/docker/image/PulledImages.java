@@ -11,9 +11,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +27,15 @@ import tools.jackson.core.JacksonException;
  */
 public final class PulledImages {
     private static final Logger log = LoggerFactory.getLogger(PulledImages.class);
+    private static final int MAX_REFRESHES = 1_000;
 
     private final @Nullable Path file;
     private final Map<String, Entry> byId = new TreeMap<>();
     private final Set<Grant> grants = new LinkedHashSet<>();
+    private final SequencedSet<String> refreshes = new LinkedHashSet<>();
+
+    /** Not guarded by the lock, which is held during writes. */
+    private volatile List<String> kept = List.of();
 
     public PulledImages(@Nullable Path file) {
         this.file = file;
@@ -62,8 +69,12 @@ public final class PulledImages {
     /** A repository has served an image to a {@link ImageAccess#reader}. */
     record Grant(String id, String repository, String reader) {}
 
-    /** Files of release 0.2.0 have no grants. */
-    private record Content(List<Entry> images, @Nullable List<Grant> grants) {
+    /** Files of release 0.2.0 have only the images, and those of 0.3.0 also the grants. */
+    private record Content(
+            List<Entry> images,
+            @Nullable List<Grant> grants,
+            @Nullable List<String> refreshes,
+            @Nullable List<String> kept) {
         private Content {
             images = List.copyOf(images);
         }
@@ -74,6 +85,8 @@ public final class PulledImages {
             Content content = AcsJson.mapper().readValue(Files.readAllBytes(from), Content.class);
             content.images().forEach(one -> byId.put(one.id(), one));
             grants.addAll(Objects.requireNonNullElse(content.grants(), List.of()));
+            refreshes.addAll(Objects.requireNonNullElse(content.refreshes(), List.of()));
+            kept = Objects.requireNonNullElse(content.kept(), List.of());
         } catch (IOException | JacksonException | NullPointerException damaged) {
             log.atWarn()
                     .setCause(damaged)
@@ -109,6 +122,12 @@ public final class PulledImages {
         write();
     }
 
+    /** When this worker last pulled an image; 0 if it never did. */
+    synchronized long pulledAtMillis(String id) {
+        Entry entry = byId.get(id);
+        return entry == null ? 0 : entry.pulledAtMillis();
+    }
+
     synchronized void granted(Grant grant) {
         if (grants.add(grant)) {
             write();
@@ -117,6 +136,34 @@ public final class PulledImages {
 
     synchronized List<Grant> grantsOf(String id) {
         return grants.stream().filter(grant -> grant.id().equals(id)).toList();
+    }
+
+    /** Whether a pull was tried for this value of {@code ManagedTasks.IMAGE_REFRESH}. */
+    synchronized boolean wasRefreshed(String value) {
+        return refreshes.contains(value);
+    }
+
+    /** Forgets the value that was unused for longest, which costs at most one more attempt. */
+    synchronized void refreshed(String value) {
+        boolean isNew = !refreshes.contains(value);
+        refreshes.addLast(value);
+        if (refreshes.size() > MAX_REFRESHES) {
+            refreshes.removeFirst();
+        }
+        if (isNew) {
+            write();
+        }
+    }
+
+    /** The images that managed tasks need, as a node has last listed them. */
+    List<String> kept() {
+        return kept;
+    }
+
+    /** Takes effect at once; the result completes when the file has the list. */
+    CompletableFuture<Void> keep(List<String> images) {
+        kept = List.copyOf(images);
+        return CompletableFuture.runAsync(this::write, Thread::startVirtualThread);
     }
 
     synchronized void used(String id, long nowMillis) {
@@ -142,7 +189,7 @@ public final class PulledImages {
         return all;
     }
 
-    private void write() {
+    private synchronized void write() {
         if (file == null) {
             return;
         }
@@ -150,7 +197,9 @@ public final class PulledImages {
         try {
             Files.write(
                     fresh,
-                    AcsJson.mapper().writeValueAsBytes(new Content(List.copyOf(byId.values()), List.copyOf(grants))));
+                    AcsJson.mapper()
+                            .writeValueAsBytes(new Content(
+                                    List.copyOf(byId.values()), List.copyOf(grants), List.copyOf(refreshes), kept)));
             Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException failure) {
             log.atWarn()

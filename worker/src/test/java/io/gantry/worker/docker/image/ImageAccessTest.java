@@ -53,6 +53,9 @@ final class ImageAccessTest {
     private boolean mayReadLogin = true;
     private String launchType = "EC2";
     private List<RegistryMirror> mirrors = List.of();
+    private String cluster = "demo";
+    private Map<String, String> variables = Map.of();
+    private Duration inactivity = Duration.ofMinutes(1);
 
     ImageAccessTest() throws IOException {}
 
@@ -102,20 +105,22 @@ final class ImageAccessTest {
         var settings = new ImageSettings(
                 directory.resolve("images.json"),
                 auth,
-                Duration.ofMinutes(1),
+                inactivity,
                 Duration.ofMinutes(1),
                 1,
                 1,
                 Duration.ofMillis(1),
                 ImageSettings.Cleanup.defaults());
         AcsContainer container = AcsContainer.of("web", image)
+                .environment(variables)
                 .registryAuthentication(
                         secret == null
                                 ? null
                                 : new AcsContainer.RegistryAuthentication(
                                         "asm", null, new AcsContainer.AsmAuthData(secret, "us-east-1")))
                 .build();
-        AcsTask task = AcsTask.run("arn:aws:ecs:us-east-1:" + account.repeat(12) + ":task/demo/t1", "web", "1")
+        AcsTask task = AcsTask.run(
+                        "arn:aws:ecs:us-east-1:" + account.repeat(12) + ":task/" + cluster + "/t1", "web", "1")
                 .launchType(launchType)
                 .containers(List.of(container))
                 .build();
@@ -235,6 +240,89 @@ final class ImageAccessTest {
 
         assertThat(pull("built:1", "1", null).fallback()).isEqualTo(ImageFallback.LOCAL);
         assertThat(engine.count(PULL)).isZero();
+    }
+
+    private void runManagedTasks() {
+        launchType = "FARGATE";
+        cluster = "gantry.managed";
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aManagedTaskWithACopyAsksNoRegistry(PullBehavior chosen) throws Exception {
+        behavior = chosen;
+        runManagedTasks();
+        cache("team/app", List.of(PRIVATE));
+        failPulls("toomanyrequests");
+        assertThat(pull(PRIVATE, "1", null).imageDigest()).isEqualTo(DIGEST.substring(1));
+        assertThat(engine.count(PULL)).isZero();
+        assertDenied("team/other:1", "1", null);
+    }
+
+    @Test
+    void eachRebootOfAManagedTaskTriesOnePull() throws Exception {
+        runManagedTasks();
+        cache("team/app", List.of(PRIVATE));
+        engine.on(PULL, FakeContainerEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        variables = Map.of("GANTRY_IMAGE_REFRESH", "db/1");
+        assertThat(pull(PRIVATE, "1", null).imageDigest()).isEqualTo("sha256:moved");
+        pull(PRIVATE, "1", null);
+        assertThat(engine.count(PULL)).isOne();
+
+        for (String failure : List.of("toomanyrequests", "pull access denied", "manifest unknown", DOWN)) {
+            failPulls(failure);
+            variables = Map.of("GANTRY_IMAGE_REFRESH", failure);
+            assertThat(pull(PRIVATE, "1", null).imageDigest()).isEqualTo(DIGEST.substring(1));
+            pull(PRIVATE, "1", null);
+        }
+        assertThat(engine.count(PULL)).isEqualTo(5);
+
+        inactivity = Duration.ofMillis(100);
+        engine.on(PULL, engine.silence());
+        variables = Map.of("GANTRY_IMAGE_REFRESH", "db/2");
+        assertThat(pull(PRIVATE, "1", null).imageDigest()).isEqualTo(DIGEST.substring(1));
+    }
+
+    @Test
+    void aRebootDoesNotReplaceALocalBuild() throws Exception {
+        runManagedTasks();
+        cache("team/app", List.of("built:1"));
+        variables = Map.of("GANTRY_IMAGE_REFRESH", "db/1");
+        pull("built:1", "1", null);
+        assertThat(engine.count(PULL)).isZero();
+    }
+
+    @Test
+    void aFunctionGetsNoPrivateCopyOfAnotherAccount() throws Exception {
+        cache("team/app", List.of(PRIVATE, ID, "team/app" + DIGEST));
+        pull(PRIVATE, "1", "login");
+        runManagedTasks();
+        failPulls("toomanyrequests");
+        List.of(PRIVATE, ID, "team/app" + DIGEST).forEach(image -> assertDenied(image, "2", null));
+        cache(NODE + "/app", List.of(NODE + "/app:1"));
+        failPulls("toomanyrequests");
+        assertDenied(NODE + "/app:1", "2", null);
+    }
+
+    @Test
+    void theCleanerKeepsWhatANodeHasListedAlsoAfterARestart() {
+        Path file = directory.resolve("kept.json");
+        var memory = new PulledImages(file);
+        List.of("postgres:17", NODE + "/123/app" + DIGEST, "unused:1")
+                .forEach(name -> memory.pulled(name, name, true, 0));
+        memory.keep(List.of("docker.io/library/postgres:17", "123.dkr.ecr.us-east-1.amazonaws.com/app" + DIGEST))
+                .join();
+
+        var restarted = new PulledImages(file);
+        var cleaner = new ImageCleaner(client, ImageSettings.Cleanup.defaults(), restarted);
+        cleaner.clean(List::of, Duration.ofDays(1).toMillis());
+        assertThat(restarted.ours())
+                .extracting(PulledImages.Entry::id)
+                .containsExactlyInAnyOrder("postgres:17", NODE + "/123/app" + DIGEST);
+
+        restarted.keep(List.of()).join();
+        cleaner.clean(List::of, Duration.ofDays(1).toMillis());
+        assertThat(engine.count("DELETE /images/postgres:17")).isOne();
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.lambda.model.CreateFunctionRequest;
 import software.amazon.awssdk.services.lambda.model.InvalidRequestContentException;
@@ -19,18 +18,7 @@ import software.amazon.awssdk.services.lambda.model.InvalidRequestContentExcepti
 final class LambdaTest {
     private final TestNode node = new TestNode();
     private final LambdaClient lambda = node.client(LambdaClient.builder());
-    private final String role = role("lambda");
-
-    private String role(String service) {
-        return node.client(IamClient.builder())
-                .createRole(r -> r.roleName(service)
-                        .assumeRolePolicyDocument(
-                                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\""
-                                        + service
-                                        + ".amazonaws.com\"}}}"))
-                .role()
-                .arn();
-    }
+    private final String role = TestFunctions.role(node, "lambda");
 
     @Test
     void aVersionKeepsItsSettingsWhileAnAliasNamesIt() {
@@ -60,7 +48,7 @@ final class LambdaTest {
                 "NoSuchBucket",
                 r -> r.code(c -> c.s3Bucket("missing").s3Key("k")),
                 "cannot be assumed",
-                r -> r.role(role("ecs")),
+                r -> r.role(TestFunctions.role(node, "ecs")),
                 "go1.x",
                 r -> r.runtime("go1.x"),
                 "AWS_REGION",
@@ -78,6 +66,22 @@ final class LambdaTest {
         assertThatThrownBy(() ->
                         lambda.createFunctionUrlConfig(r -> r.functionName("f").authType("NONE")))
                 .hasMessageContaining("function URLs");
+    }
+
+    @Test
+    void aRuntimeThatOlderNodesLackWaitsForTheUpgrade() {
+        TestNode old = TestNode.atLevel(3);
+        LambdaClient client = old.client(LambdaClient.builder());
+        String trusted = TestFunctions.role(old, "lambda");
+        client.createFunction(function("f", trusted));
+        assertThatThrownBy(() -> client.createFunction(function("g", trusted).andThen(r -> r.runtime("nodejs26.x"))))
+                .hasMessageContaining("upgraded");
+        assertThatThrownBy(() -> client.updateFunctionConfiguration(
+                        r -> r.functionName("f").runtime("java11.al2023")))
+                .hasMessageContaining("upgraded");
+        assertThat(lambda.createFunction(function("g", role).andThen(r -> r.runtime("python3.15")))
+                        .runtimeAsString())
+                .isEqualTo("python3.15");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.gantry.control.services.lambda;
 
+import io.gantry.control.TestNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,12 +8,25 @@ import java.util.function.Consumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.lambda.model.CreateFunctionRequest;
 
 /** Creates functions that are never run. */
 public final class TestFunctions {
     private TestFunctions() {}
+
+    /** Returns the ARN of a new role that a service may assume. */
+    public static String role(TestNode node, String service) {
+        return node.client(IamClient.builder())
+                .createRole(r -> r.roleName(service)
+                        .assumeRolePolicyDocument(
+                                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sts:AssumeRole\",\"Principal\":{\"Service\":\""
+                                        + service
+                                        + ".amazonaws.com\"}}}"))
+                .role()
+                .arn();
+    }
 
     public static SdkBytes zip(String file) {
         var bytes = new ByteArrayOutputStream();

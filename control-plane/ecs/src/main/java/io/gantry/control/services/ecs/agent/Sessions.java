@@ -29,6 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** All agents' sessions of this node. Everything but {@link #applied} runs on its {@link Timers}. */
 public final class Sessions implements Replica.Listener {
@@ -42,6 +44,7 @@ public final class Sessions implements Replica.Listener {
 
     private final SessionContext context;
     private final LiveStore live;
+    private final NeededImages images = new NeededImages();
     private final Map<WorkerId, WorkerSession> sessions = new TreeMap<>();
     private final Queue<DirtyKeys> dirtyKeys = new ConcurrentLinkedQueue<>();
     private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
@@ -79,6 +82,11 @@ public final class Sessions implements Replica.Listener {
     /** Adds a service that assigns volumes or jobs to workers; call before agents connect. */
     public void assign(VolumeWork work) {
         context.volumeWork().add(work);
+    }
+
+    /** Adds a service that needs images for which an account and region may have no task definition. */
+    public void keepImages(Function<State, Stream<String>> source) {
+        images.add(source);
     }
 
     /** Agents connected to this node. */
@@ -224,6 +232,8 @@ public final class Sessions implements Replica.Listener {
         context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
         if (!sessions.isEmpty()) {
             publishHeartbeats(sessions.values());
+            images.update(
+                    sessions.values(), context.root().state(), context.clock().nanoTime());
         }
     }
 

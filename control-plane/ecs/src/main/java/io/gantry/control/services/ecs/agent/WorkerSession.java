@@ -13,6 +13,7 @@ import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public final class WorkerSession {
     private final LeaseUpdates leases;
     private final BalancerNodeReports balancers;
     private final VolumeUpdates volumes;
+    private AcsMessage.@Nullable GantryImagesMessage images;
     private long silentNanos;
     private long watchedNanos;
     private boolean closed;
@@ -249,6 +251,13 @@ public final class WorkerSession {
             agent.send(message);
         }
         return !closed;
+    }
+
+    /** Sends the list unless the agent has it. */
+    void sendImages(AcsMessage.GantryImagesMessage needed) {
+        if (!Objects.equals(needed, images) && agent.writable() && send(needed)) {
+            images = needed;
+        }
     }
 
     void received(AcsMessage message) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.common.model.ManagedTasks;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,8 +52,17 @@ public enum Engine {
         return port;
     }
 
-    /** The major versions; the first is the default. */
+    /** The major versions; the first is the default. A runtime also has those that the SDK's model lists. */
     public List<String> versions() {
+        return Stream.concat(
+                        declaredVersions().stream(),
+                        Runtimes.all().filter(each -> each.engine() == this).map(Version::major))
+                .distinct()
+                .toList();
+    }
+
+    /** The versions that nodes of feature level 3 know. */
+    List<String> declaredVersions() {
         return List.of(versions.split(" "));
     }
 
@@ -60,7 +70,7 @@ public enum Engine {
     public @Nullable String majorOf(String version) {
         return versions().stream()
                 .filter(major -> (version + '.').startsWith(major + '.'))
-                .findFirst()
+                .max(Comparator.comparingInt(String::length))
                 .orElse(null);
     }
 

@@ -1,9 +1,11 @@
 package io.gantry.control.services.engines.plan;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.ServerSpec;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
@@ -42,8 +44,11 @@ final class EngineTasks {
      */
     static RegisterTaskDefinitionRequest definition(ServerSpec spec, @Nullable String image, String region) {
         Engine engine = spec.version().engine();
-        var variables = Map.of(
-                "GANTRY_SCRIPT", EngineFiles.script(engine), "GANTRY_ENGINE", engine.id(), "GANTRY_SERVER", spec.id());
+        var variables = new TreeMap<>(Map.of(
+                "GANTRY_SCRIPT", EngineFiles.script(engine), "GANTRY_ENGINE", engine.id(), "GANTRY_SERVER", spec.id()));
+        // A new server and each reboot take the newest image.
+        variables.put(
+                ManagedTasks.IMAGE_REFRESH, spec.id() + '/' + spec.intent().restarts());
         var container = spec.version()
                 .container(image, variables)
                 .user(engine == Engine.POSTGRES ? "0" : "999:999")

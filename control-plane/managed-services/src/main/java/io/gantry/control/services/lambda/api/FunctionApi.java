@@ -52,15 +52,13 @@ public record FunctionApi(CodeUploads uploads) {
 
     public void declare(ServiceApi service) {
         configuring(service.write(CreateFunctionRequest.class, this::create).creates(FUNCTION))
-                .rejects("CodeSigningConfigArn", "TenancyConfig", "PublishTo", "Code.SourceKMSKeyArn")
-                .withoutEffect("Architectures");
+                .rejects("CodeSigningConfigArn", "TenancyConfig", "PublishTo", "Code.SourceKMSKeyArn");
         configuring(service.write(UpdateFunctionConfigurationRequest.class, FunctionApi::updateConfiguration)
                 .on(FUNCTION));
         service.write(UpdateFunctionCodeRequest.class, this::updateCode)
                 .on(FUNCTION)
                 .sensitive()
-                .rejects("SourceKMSKeyArn", "PublishTo")
-                .withoutEffect("Architectures");
+                .rejects("SourceKMSKeyArn", "PublishTo");
         service.write(PublishVersionRequest.class, FunctionApi::publishVersion)
                 .on(FUNCTION)
                 .rejects("PublishTo");

@@ -13,6 +13,7 @@ import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
+import io.gantry.control.services.engines.core.Runtimes;
 import io.gantry.control.services.lambda.core.FunctionRevision;
 import io.gantry.control.services.lambda.runtime.FunctionAccess;
 import java.util.Map;
@@ -84,7 +85,7 @@ final class FunctionSettings {
         }
         FunctionConfiguration config =
                 builder.loggingConfig(logging(given.loggingConfig(), name)).build();
-        validate(config);
+        validate(context, config);
         var _ = FunctionAccess.role(context.node(), context.region(), config);
         return new FunctionRevision(
                 config,
@@ -104,7 +105,7 @@ final class FunctionSettings {
                 .build();
     }
 
-    private static void validate(FunctionConfiguration config) {
+    private static void validate(RequestContext context, FunctionConfiguration config) {
         INVALID.unless(
                 config.timeout() <= 900 && config.memorySize() <= 10_240,
                 "Timeout can be at most 900, and MemorySize 10240.");
@@ -117,9 +118,12 @@ final class FunctionSettings {
         INVALID.unless(
                 config.runtime() != null && !RequestMembers.isEmpty(config.handler()),
                 "Runtime and Handler are mandatory parameters for functions created with deployment packages.");
-        INVALID.unless(
-                FunctionRevision.runtime(config.runtimeAsString()) != null,
-                "The runtime " + config.runtimeAsString() + " is not supported. Use a current one, or an image.");
+        var runtime = Runtimes.find(config.runtimeAsString());
+        if (runtime == null) {
+            throw INVALID.apply(
+                    "The runtime " + config.runtimeAsString() + " is not supported. Use a current one, or an image.");
+        }
+        context.requireLevel(Runtimes.level(runtime), INVALID);
     }
 
     private static Map<String, String> validated(Map<String, String> variables) {

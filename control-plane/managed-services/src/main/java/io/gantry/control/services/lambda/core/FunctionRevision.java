@@ -2,8 +2,8 @@ package io.gantry.control.services.lambda.core;
 
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.Runtimes;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.lambda.model.FunctionConfiguration;
 
@@ -22,18 +22,9 @@ public record FunctionRevision(
             @Nullable String resolvedImage,
             String sha256) {}
 
-    /** The image of a runtime such as {@code nodejs22.x}; null if there is none. */
-    public static Engine.@Nullable Version runtime(@Nullable String name) {
-        return Stream.of(Engine.NODEJS, Engine.JAVA, Engine.PYTHON, Engine.RUBY, Engine.DOTNET, Engine.PROVIDED)
-                .flatMap(engine -> engine.versions().stream()
-                        .filter(major -> (engine.id()
-                                        + (engine == Engine.PROVIDED ? "." : "")
-                                        + major
-                                        + (engine == Engine.NODEJS ? ".x" : ""))
-                                .equals(name))
-                        .map(major -> new Engine.Version(engine, major)))
-                .findAny()
-                .orElse(null);
+    /** Null for a function from an image. */
+    public Engine.@Nullable Version runtime() {
+        return Runtimes.find(config.runtimeAsString());
     }
 
     public FunctionRevision with(Consumer<FunctionConfiguration.Builder> change) {

@@ -88,14 +88,19 @@ public final class LambdaState {
         return version.equals(LATEST) ? function.model().latest() : published == null ? null : published.model();
     }
 
-    /** What the object store holds, each with the ARN of its function. */
-    public static Stream<Map.Entry<String, Content>> contents(View view) {
-        Stream<FunctionRevision> revisions = Stream.concat(
+    /** The latest revision and the published versions of each function. */
+    public static Stream<FunctionRevision> revisions(View view) {
+        return Stream.concat(
                 FUNCTIONS.list(view, "").map(row -> row.model().latest()),
                 VERSIONS.list(view, "").map(Resource::model));
+    }
+
+    /** What the object store holds, each with the ARN of its function. */
+    public static Stream<Map.Entry<String, Content>> contents(View view) {
         return Stream.concat(
-                revisions.flatMap(each -> Stream.ofNullable(each.code().zip())
-                        .map(zip -> Map.entry(each.config().functionArn(), zip))),
+                revisions(view)
+                        .flatMap(each -> Stream.ofNullable(each.code().zip())
+                                .map(zip -> Map.entry(each.config().functionArn(), zip))),
                 EVENTS.list(view, "").map(Resource::model).flatMap(LambdaState::payloads));
     }
 

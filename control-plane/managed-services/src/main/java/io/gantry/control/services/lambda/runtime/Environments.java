@@ -60,7 +60,12 @@ public final class Environments {
      * @param identity equal for the environments that can serve it
      */
     private record Need(
-            RequestContext context, FunctionRow function, FunctionRevision revision, Identity role, String identity) {
+            RequestContext context,
+            FunctionRow function,
+            FunctionRevision revision,
+            Identity role,
+            String identity,
+            FunctionPlacement placement) {
         List<Task> environments() {
             return reachable(context)
                     .filter(task -> task.origin()
@@ -74,6 +79,7 @@ public final class Environments {
             return identity.equals(task.origin().startedBy())
                     && worker != null
                     && worker.status() == Worker.Status.ACTIVE
+                    && placement.allows(worker)
                     && context.node().clock().nowMillis() - task.times().createdAt() < FunctionTasks.MAX_AGE.toMillis();
         }
     }
@@ -113,7 +119,8 @@ public final class Environments {
                         revision.config().version(),
                         function.concurrency(),
                         role,
-                        mayLog(context, role, revision)));
+                        mayLog(context, role, revision)),
+                FunctionPlacement.of(context.state(), revision));
         long end = context.node().clock().nowMillis() + MAX_WAIT_MILLIS;
         long evictAt = 0;
         while (true) {
@@ -135,22 +142,19 @@ public final class Environments {
             }
             boolean reserved = limited && function.reservedConcurrency() != null;
             if (reserved || now > end || !tasks.isBound() || !context.log().pause(RETRY_MILLIS)) {
-                throw throttled(limited, reserved);
+                throw throttled(need, limited, reserved);
             }
         }
     }
 
-    private static TooManyRequestsException throttled(boolean limited, boolean reserved) {
+    private static TooManyRequestsException throttled(Need need, boolean limited, boolean reserved) {
         return TooManyRequestsException.builder()
                 .type("User")
                 .reason(
                         reserved
                                 ? "ReservedFunctionConcurrentInvocationLimitExceeded"
                                 : "ConcurrentInvocationLimitExceeded")
-                .message(
-                        limited
-                                ? "Rate Exceeded."
-                                : "No worker has room for the function. Functions need a worker of the Fargate pool that runs as root, with Docker or Podman.")
+                .message(limited ? "Rate Exceeded." : need.placement().noRoom())
                 .build();
     }
 
@@ -169,6 +173,7 @@ public final class Environments {
                                     task.origin().footprint().resources().memoryMib())
                             .sum();
                     return worker != null
+                            && need.placement().allows(worker)
                             && worker.free().memoryMib() + freed
                                     >= count * need.revision().config().memorySize();
                 })
@@ -217,7 +222,7 @@ public final class Environments {
         return idle != null;
     }
 
-    private static void commit(RequestContext context, Command command) {
+    static void commit(RequestContext context, Command command) {
         context.log().restartTimeout();
         if (context.log().commitUnconditionally(command) instanceof Reply.Rejected rejected) {
             throw AwsErrors.unavailable(rejected.message());
@@ -255,6 +260,7 @@ public final class Environments {
                         ClusterState.of(context.state()),
                         definition,
                         FunctionTasks.launch(need.revision(), need.identity(), running == 0 ? 1 : 2),
+                        need.placement().attributes(),
                         context.node().ids(),
                         context.node().random());
         if (run == null) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.lambda.runtime;
 
 import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.common.check.Check;
 import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.ModelCopy;
@@ -11,12 +12,14 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.lambda.core.FunctionRevision;
+import io.gantry.control.services.lambda.core.LambdaState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.lambda.model.FunctionConfiguration;
@@ -45,14 +48,29 @@ public final class FunctionTasks {
         return new TaskCommand.StopTask(task.id(), "UserInitiated", reason);
     }
 
+    /** The images of all functions, given the operator's choices for runtimes. */
+    public static Stream<String> images(State state, Map<Engine.Version, String> chosen) {
+        return LambdaState.revisions(state).map(revision -> {
+            Engine.Version runtime = revision.runtime();
+            return runtime == null
+                    ? Check.present(revision.code().resolvedImage(), "image")
+                    : chosen.getOrDefault(runtime, runtime.officialImage());
+        });
+    }
+
     /** Its family is a digest of the rest. The CPU is a share, and no limit. */
     static RegisterTaskDefinitionRequest definition(
             FunctionRevision revision, Map<Engine.Version, String> images, String region, boolean logs) {
         FunctionConfiguration config = revision.config();
-        Engine.Version runtime = FunctionRevision.runtime(config.runtimeAsString());
+        Engine.Version runtime = revision.runtime();
         ContainerDefinition.Builder container = runtime == null
-                ? ContainerDefinition.builder().image(revision.code().resolvedImage())
-                : runtime.container(images.get(runtime), Map.of())
+                ? ContainerDefinition.builder()
+                        .image(revision.code().resolvedImage())
+                        .environment(KeyValuePair.builder()
+                                .name(ManagedTasks.IMAGE_REFRESH)
+                                .value(config.revisionId())
+                                .build())
+                : runtime.container(images.get(runtime), Map.of(ManagedTasks.IMAGE_REFRESH, config.revisionId()))
                         .entryPoint(
                                 runtime.engine() == Engine.PROVIDED ? "/var/task/bootstrap" : "/var/runtime/bootstrap")
                         .workingDirectory("/var/task");

@@ -62,6 +62,9 @@ public record Invoker(TaskCommands tasks, Environments environments) {
                 if (answer.verb().equals(FunctionCalls.GONE) && !claim.cold()) {
                     continue;
                 }
+                if (answer.verb().equals(FunctionCalls.NOT_STARTED)) {
+                    throw notStarted(context, claim.task());
+                }
                 boolean succeeded = answer.verb().equals(FunctionCalls.OK);
                 metrics.record("Duration", StandardUnit.MILLISECONDS, Statistics.of((System.nanoTime() - begun) / 1e6));
                 metrics.count("Invocations", 1);
@@ -88,6 +91,15 @@ public record Invoker(TaskCommands tasks, Environments environments) {
         } catch (IOException failure) {
             throw AwsErrors.of(500, "ServiceException", "The function's worker failed: " + failure.getMessage());
         }
+    }
+
+    /** It is no error of the function, so an event keeps its retries. */
+    private static RuntimeException notStarted(RequestContext context, Task task) {
+        String reason =
+                "The function has not run, as its worker did not pull its image and start its container within %d minutes. A pull that is in progress continues."
+                        .formatted(FunctionCalls.MAX_START_TIME.toMinutes());
+        Environments.commit(context, FunctionTasks.stop(task, reason));
+        return AwsErrors.of(500, "ServiceException", reason);
     }
 
     private static List<List<String>> dimensions(Invocation invocation, String name) {
@@ -132,9 +144,12 @@ public record Invoker(TaskCommands tasks, Environments environments) {
             cause = stopReason(context, task);
         }
         String message = "RequestId: %s Error: %s"
-                .formatted(
-                        invocation.requestId(),
-                        Objects.requireNonNullElse(cause, "Runtime exited without providing a reason"));
+                        .formatted(
+                                invocation.requestId(),
+                                Objects.requireNonNullElse(cause, "Runtime exited without providing a reason"))
+                + (timedOut
+                        ? ""
+                        : FunctionPlacement.of(context.state(), revision).exitNote());
         writeLog(context, revision, task, message);
         String errorType = timedOut
                 ? "Sandbox.Timedout"

@@ -40,6 +40,7 @@ public final class FakeVolumeWorker implements Outbound {
     public final Map<VolumeKey, String> disk = new HashMap<>();
     public boolean failsJobs;
     public boolean holdsJobs;
+    public List<String> images = List.of();
     private final TestNode node;
     private final Site site;
     private final Map<String, VolumeKey> running = new HashMap<>();
@@ -107,6 +108,8 @@ public final class FakeVolumeWorker implements Outbound {
                 report();
             } else if (session != null && message instanceof AcsMessage.PayloadMessage payload) {
                 payload.tasks().forEach(this::obey);
+            } else if (message instanceof AcsMessage.GantryImagesMessage needed) {
+                images = needed.images();
             }
         });
     }

@@ -79,17 +79,25 @@ public final class ManagedServices {
                 new DefinitionCommand.DeleteTaskDefinitions(List.of(key))));
     }
 
-    /** Places one task with a request's group, starter and network; null unless there is room for its count. */
+    /**
+     * Places one task with a request's group, starter and network; null unless there is room for its count.
+     *
+     * @param attributes what its worker must have besides those of the definition
+     */
     public static TaskCommand.@Nullable RunTasks place(
             ClusterState state,
             TaskDefinitionRow definition,
             RunTaskRequest request,
+            List<String> attributes,
             IdSource ids,
             RandomGenerator random) {
         var footprint = definition
                 .footprint()
                 .in(request.networkConfiguration())
                 .requiring(AcsMessage.GantryStreamMessage.CALLS_CAPABILITY);
+        for (String attribute : attributes) {
+            footprint = footprint.requiring(attribute);
+        }
         var demand = new Demand(
                 ManagedTasks.CLUSTER,
                 footprint,
