@@ -22,6 +22,11 @@ public final class ManagedTasks {
         return container.equals(FUNCTION) && owns(taskArn);
     }
 
+    /** Whether an ARN of ECS is that of their cluster, of something in it, or of one of their definitions. */
+    public static boolean hides(String arn) {
+        return owns(arn) || (arn.startsWith("arn:aws:ecs:") && arn.contains(":task-definition/" + PREFIX));
+    }
+
     /** Whether an ARN of ECS is that of their cluster, or of something in it. */
     public static boolean owns(String arn) {
         return arn.startsWith("arn:aws:ecs:") && (arn + '/').startsWith('/' + CLUSTER + '/', arn.indexOf('/'));

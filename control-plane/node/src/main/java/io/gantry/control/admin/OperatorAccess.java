@@ -1,5 +1,6 @@
 package io.gantry.control.admin;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Scope;
@@ -9,6 +10,7 @@ import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.engines.ManagedResourceGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -40,13 +42,17 @@ public record OperatorAccess(Authorizer authorizer, ApiCatalog catalog) implemen
                     case "own-findings", "own-drain-status" -> _ -> List.of();
                     default -> null;
                 });
+        if (!Authorizer.isRoot(caller.identity())
+                && Subjects.clusterOf(request.get()).equals(ManagedTasks.CLUSTER)) {
+            throw ManagedResourceGuard.denial(ManagedTasks.CLUSTER, false);
+        }
     }
 
     /** What listing and describing all that a {@link Summary} holds would need. */
     private List<Permission> summarizing(Scope scope) {
         ClusterState state = ClusterState.of(scope.state());
         var needed = new ArrayList<>(of(scope, ListClustersRequest.builder().build()));
-        for (String cluster : Summary.clusters(state)) {
+        for (String cluster : Summary.clusters(state, false)) {
             List<String> services = Summary.services(state, cluster)
                     .map(each -> each.key().name())
                     .toList();

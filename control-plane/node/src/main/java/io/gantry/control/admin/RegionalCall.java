@@ -30,8 +30,9 @@ public record RegionalCall(Replica replica, CommandLog commands, BiFunction<Repl
             return answer(request);
         }
         AccountRegion namespace = Callers.namespace(state.state(), caller);
-        return state.isHome(namespace)
-                ? answer(request)
-                : call.apply(replica.in(namespace), commands.within(namespace)).answer(request);
+        OperatorCall regional = state.isHome(namespace)
+                ? call.apply(replica, commands)
+                : call.apply(replica.in(namespace), commands.within(namespace));
+        return regional.answer(request, caller);
     }
 }

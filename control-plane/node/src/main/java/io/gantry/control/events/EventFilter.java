@@ -1,6 +1,7 @@
 package io.gantry.control.events;
 
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.services.ecs.api.EventForm.RenderedEvent;
@@ -16,10 +17,12 @@ import tools.jackson.databind.JsonNode;
  * Which events somebody wants. Names may be full ones; what is null does not matter.
  *
  * @param clusters how the full names of all clusters begin that the reader may know of
+ * @param managed whether the reader may know of the managed tasks
  * @param detailTypes in lower case; one of them must be the event's
  */
 record EventFilter(
         String clusters,
+        boolean managed,
         List<String> detailTypes,
         @Nullable String cluster,
         @Nullable String group,
@@ -40,7 +43,7 @@ record EventFilter(
      * @param realm the region and the account of the reader
      * @throws OperatorRefused if there are any that nobody knows
      */
-    static EventFilter of(JsonNode request, Set<String> others, InstallationIdentity realm) {
+    static EventFilter of(JsonNode request, Set<String> others, InstallationIdentity realm, boolean managed) {
         var unknown = new TreeSet<>(request.propertyNames());
         unknown.removeAll(MEMBERS);
         unknown.removeAll(others);
@@ -55,6 +58,7 @@ record EventFilter(
         String types = text(request, "detail-type");
         return new EventFilter(
                 Arn.ecs(realm.region(), realm.account(), "cluster/").toString(),
+                managed,
                 types == null
                         ? List.of()
                         : Stream.of(types.split(","))
@@ -77,6 +81,7 @@ record EventFilter(
 
     boolean wants(RenderedEvent event) {
         return event.cluster().startsWith(clusters)
+                && (managed || !ManagedTasks.owns(event.cluster()))
                 && (detailTypes.isEmpty()
                         || detailTypes.contains(event.detailType().toLowerCase(Locale.ROOT)))
                 && (cluster == null || cluster.equals(event.cluster()) || cluster.equals(lastPart(event.cluster())))

@@ -3,6 +3,7 @@ package io.gantry.control.events;
 import io.gantry.common.config.Amount;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorDownload;
@@ -73,7 +74,7 @@ final class EventStream implements OperatorDownload {
         if (realm == null) {
             throw OperatorRefused.unavailable("This node does not know the installation yet.");
         }
-        EventFilter filter = EventFilter.of(request, MEMBERS, realm);
+        EventFilter filter = EventFilter.of(request, MEMBERS, realm, Authorizer.isRoot(caller));
         Beginning beginning = beginning(request);
         boolean follow = !request.path("follow").asString("true").equals("false");
         if (new FairShare(MOST_STREAMS, accounts.get()).room(realm.account(), open) <= 0) {

@@ -12,6 +12,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
+import io.gantry.control.services.engines.HiddenDatabase;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,9 @@ final class Sandbox {
     /** A user with the policy ReadOnlyAccess. */
     Sender reader;
 
+    /** What the database of {@link #withDatabase} runs on. */
+    HiddenDatabase database;
+
     final Map<Slot, Instance> instances = new LinkedHashMap<>();
     private final Map<String, Object> clients = new HashMap<>();
     private List<Slot> mentions = new ArrayList<>();
@@ -70,6 +74,8 @@ final class Sandbox {
     private Sender sender = OWNER;
     private Sender user;
     private TestNode prepared;
+    private TestNode withDatabase;
+    private boolean hasDatabase;
     private Map<Slot, Instance> preparedInstances;
 
     /** Builds the state from which every case starts. */
@@ -83,6 +89,19 @@ final class Sandbox {
         setUp.run();
         prepared = node;
         preparedInstances = new LinkedHashMap<>(instances);
+        reset();
+        database = new HiddenDatabase(node);
+        withDatabase = node;
+    }
+
+    /** Runs cases that start from the prepared state with a running database. */
+    void withDatabase(Runnable cases) {
+        hasDatabase = true;
+        try {
+            cases.run();
+        } finally {
+            hasDatabase = false;
+        }
     }
 
     private IamClient iam() {
@@ -98,9 +117,10 @@ final class Sandbox {
 
     /** Starts a new node from the prepared state. */
     void reset() {
-        var blobs = new OverlayBlobStore(prepared.context.storage().blobs());
-        node = prepared.successor(
-                prepared.log.state(),
+        TestNode base = hasDatabase ? withDatabase : prepared;
+        var blobs = new OverlayBlobStore(base.context.storage().blobs());
+        node = base.successor(
+                base.log.state(),
                 new NodeContext.Storage(blobs, NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES),
                 machines.get(),
                 Duration.ZERO);

@@ -114,5 +114,6 @@ final class ServiceContractTest {
         }
         TagCheck.run(trial);
         DeletionCheck.run(trial);
+        HiddenCheck.run(trial);
     }
 }

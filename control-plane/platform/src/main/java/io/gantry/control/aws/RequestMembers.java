@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -123,24 +124,29 @@ public final class RequestMembers {
         return texts(request, "TagKeys", "TagKeyList", "Keys", "Tags");
     }
 
-    /** The strings at any depth of a structure, in the members whose names match. */
-    public static Set<String> textsNamed(SdkPojo structure, Predicate<String> member) {
-        var texts = new TreeSet<String>();
-        for (SdkField<?> field : structure.sdkFields()) {
-            Object value = field.getValueOrDefault(structure);
-            for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
-                if (each instanceof SdkPojo nested) {
-                    texts.addAll(textsNamed(nested, member));
-                } else if (each instanceof String text && !text.isEmpty() && member.test(field.memberName())) {
-                    texts.add(text);
-                }
-            }
+    /** Visits each string at any depth of a structure, with the name of the member that holds it. */
+    public static void forEachText(SdkPojo structure, BiConsumer<String, String> visitor) {
+        structure.sdkFields().forEach(field -> visit(field.memberName(), field.getValueOrDefault(structure), visitor));
+    }
+
+    private static void visit(String member, @Nullable Object value, BiConsumer<String, String> visitor) {
+        switch (value) {
+            case String text -> visitor.accept(member, text);
+            case SdkPojo nested -> forEachText(nested, visitor);
+            case List<?> list -> list.forEach(each -> visit(member, each, visitor));
+            case Map<?, ?> map -> map.values().forEach(each -> visit(member, each, visitor));
+            case null, default -> {}
         }
-        return texts;
     }
 
     /** The roles that a structure names at any depth, in members called {@code role} or {@code ...RoleArn}. */
     public static Set<String> roles(SdkPojo structure) {
-        return textsNamed(structure, ROLE_MEMBER);
+        var roles = new TreeSet<String>();
+        forEachText(structure, (member, text) -> {
+            if (!text.isEmpty() && ROLE_MEMBER.test(member)) {
+                roles.add(text);
+            }
+        });
+        return roles;
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api;
 
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.RequestMembers;
@@ -70,7 +71,7 @@ enum EcsResource {
 
     private static @Nullable Resource<String> active(Scope scope, String arn) {
         Tagged found = ResourceTags.find(ClusterState.of(scope.state()), arn);
-        return found == null || found.refusal() != null
+        return found == null || found.refusal() != null || ManagedTasks.hides(arn)
                 ? null
                 : Resource.of(arn, arn).withTags(Tags.asMap(found.tags()));
     }
@@ -149,7 +150,8 @@ enum EcsResource {
         var needed = new ArrayList<Permission>();
         for (String given :
                 RequestMembers.texts(request, type + "DeploymentArn", type + "DeploymentArns", type + "RevisionArns")) {
-            Permission owner = permission(scope, DEFAULT_CLUSTER, given);
+            Permission named = permission(scope, DEFAULT_CLUSTER, given);
+            Permission owner = named.with("ecs:" + type, named.resource());
             needed.add(owner);
             Arn arn = Arn.parse(given);
             if (arn != null) {

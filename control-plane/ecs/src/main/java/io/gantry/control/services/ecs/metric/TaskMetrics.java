@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.metric;
 
 import io.gantry.common.acs.TcsMessage.*;
 import io.gantry.common.check.Check;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
@@ -182,6 +183,9 @@ public final class TaskMetrics {
                 reserved,
                 Double.isNaN(cpu) ? 0 : cpu,
                 Double.isNaN(memory) ? 0 : memory));
+        if (task.cluster().equals(ManagedTasks.CLUSTER)) {
+            return;
+        }
         if (service != null) {
             Resources whole = measuredAgainst(task, worker);
             Scope scope = Scope.of(region, service);

@@ -134,13 +134,11 @@ public final class Streams implements AutoCloseable {
             ClusterState state = visible(fresh(), caller.identity());
             authorizer.require(caller, _ -> StreamPermissions.of(state, streamRequest));
             Target target = Target.of(state, streamRequest);
-            if (streamRequest.kind() == Kind.EXEC
-                    && ManagedTasks.owns(target.taskArn())
-                    && !Authorizer.isRoot(caller.identity())) {
+            if (ManagedTasks.owns(target.taskArn()) && !Authorizer.isRoot(caller.identity())) {
                 throw new StreamRefused(
                         403,
                         "AccessDeniedException",
-                        "Only a key of the account may run commands in the tasks that Gantry manages.");
+                        "Only a key of the account may read the output of the tasks that Gantry manages, or run commands in them.");
             }
             Peer worker = call(streamRequest, target, caller.identity());
             record.opened(target);

@@ -55,7 +55,7 @@ public final class Ec2Operations {
         SecurityGroupRules.serve(ec2);
         NetworkAcls.serve(ec2);
         VpcEndpoints.serve(ec2);
-        NetworkInterfaces.serve(ec2);
+        NetworkInterfaces.serve(ec2, source);
         LaunchTemplates.serve(ec2);
         InstanceTypeReads.serve(ec2);
         EbsVolumes.serve(ec2, zones);

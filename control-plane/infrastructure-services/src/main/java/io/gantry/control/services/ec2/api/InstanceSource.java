@@ -8,4 +8,9 @@ import software.amazon.awssdk.services.ec2.model.Instance;
 public interface InstanceSource {
     /** Those of an account and region. Each has an id, a state and a placement, whose zone may be null. */
     Stream<Instance> instances(View view);
+
+    /** Whether the owner of a network interface is a managed task, whose id is hidden. */
+    default boolean isManagedTask(View view, String owner) {
+        return false;
+    }
 }

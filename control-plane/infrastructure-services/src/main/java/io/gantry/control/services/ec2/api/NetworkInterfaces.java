@@ -9,6 +9,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import java.time.Instant;
+import java.util.List;
 import software.amazon.awssdk.services.ec2.model.AttachmentStatus;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkInterfacesRequest;
 import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
@@ -20,43 +21,43 @@ import software.amazon.awssdk.services.ec2.model.NetworkInterfaceStatus;
 
 /** Describes the network interfaces of tasks and NAT gateways. */
 final class NetworkInterfaces {
-    private static final Listing<TaskInterface, NetworkInterface> LISTING = new Listing<>(
-            INTERFACES,
-            NetworkInterfaces::render,
-            new Filters<NetworkInterface>(
-                            "network-interface-id", NetworkInterface::networkInterfaceId, NetworkInterface::tagSet)
-                    .on("vpc-id", NetworkInterface::vpcId)
-                    .on("subnet-id", NetworkInterface::subnetId)
-                    .on("availability-zone", NetworkInterface::availabilityZone)
-                    .on("description", NetworkInterface::description)
-                    .on("status", NetworkInterface::statusAsString)
-                    .on("interface-type", NetworkInterface::interfaceTypeAsString)
-                    .on("mac-address", NetworkInterface::macAddress)
-                    .on("owner-id", NetworkInterface::ownerId)
-                    .on("requester-id", NetworkInterface::requesterId)
-                    .on("requester-managed", NetworkInterface::requesterManaged)
-                    .on("private-dns-name", NetworkInterface::privateDnsName)
-                    .on("private-ip-address addresses.private-ip-address", NetworkInterface::privateIpAddress)
-                    .on(
-                            "association.public-ip addresses.association.public-ip",
-                            row -> row.association() == null
-                                    ? null
-                                    : row.association().publicIp())
-                    .on("attachment.attachment-id", row -> row.attachment().attachmentId())
-                    .on("attachment.instance-id", row -> row.attachment().instanceId())
-                    .on("attachment.instance-owner-id", row -> row.attachment().instanceOwnerId())
-                    .on("attachment.status", row -> row.attachment().statusAsString())
-                    .any("group-id", NetworkInterface::groups, GroupIdentifier::groupId)
-                    .any("group-name", NetworkInterface::groups, GroupIdentifier::groupName));
+    private static final Filters<NetworkInterface> FILTERS = new Filters<NetworkInterface>(
+                    "network-interface-id", NetworkInterface::networkInterfaceId, NetworkInterface::tagSet)
+            .on("vpc-id", NetworkInterface::vpcId)
+            .on("subnet-id", NetworkInterface::subnetId)
+            .on("availability-zone", NetworkInterface::availabilityZone)
+            .on("description", NetworkInterface::description)
+            .on("status", NetworkInterface::statusAsString)
+            .on("interface-type", NetworkInterface::interfaceTypeAsString)
+            .on("mac-address", NetworkInterface::macAddress)
+            .on("owner-id", NetworkInterface::ownerId)
+            .on("requester-id", NetworkInterface::requesterId)
+            .on("requester-managed", NetworkInterface::requesterManaged)
+            .on("private-dns-name", NetworkInterface::privateDnsName)
+            .on("private-ip-address addresses.private-ip-address", NetworkInterface::privateIpAddress)
+            .on(
+                    "association.public-ip addresses.association.public-ip",
+                    row -> row.association() == null ? null : row.association().publicIp())
+            .on("attachment.attachment-id", row -> row.attachment().attachmentId())
+            .on("attachment.instance-id", row -> row.attachment().instanceId())
+            .on("attachment.instance-owner-id", row -> row.attachment().instanceOwnerId())
+            .on("attachment.status", row -> row.attachment().statusAsString())
+            .any("group-id", NetworkInterface::groups, GroupIdentifier::groupId)
+            .any("group-name", NetworkInterface::groups, GroupIdentifier::groupName);
 
     private NetworkInterfaces() {}
 
-    static void serve(Ec2Operations ec2) {
-        ec2.lists(DescribeNetworkInterfacesRequest.class, "NetworkInterfaceIds", LISTING, "NetworkInterfaces");
+    static void serve(Ec2Operations ec2, InstanceSource source) {
+        var listing = new Listing<>(INTERFACES, (scope, row) -> render(scope, row, source), FILTERS);
+        ec2.lists(DescribeNetworkInterfacesRequest.class, "NetworkInterfaceIds", listing, "NetworkInterfaces");
     }
 
-    private static NetworkInterface render(Scope scope, Resource<TaskInterface> row) {
+    private static NetworkInterface render(Scope scope, Resource<TaskInterface> row, InstanceSource source) {
         TaskInterface eni = row.model();
+        List<String> groups = eni.groups().stream()
+                .filter(id -> Managed.isVisible(scope.get(GROUPS, id)))
+                .toList();
+        boolean managed = groups.size() < eni.groups().size() || source.isManagedTask(scope.view(), eni.owner());
         var association = eni.publicIp() == null
                 ? null
                 : NetworkInterfaceAssociation.builder()
@@ -83,7 +84,8 @@ final class NetworkInterfaces {
                 .vpcId(eni.vpcId())
                 .subnetId(eni.subnetId())
                 .availabilityZone(scope.get(SUBNETS, eni.subnetId()).model().availabilityZone())
-                .description(descriptionPrefix(eni) + eni.owner())
+                .description(
+                        managed ? "Interface for a database, cache or function" : descriptionPrefix(eni) + eni.owner())
                 .interfaceType(eni.ofNatGateway() ? "nat_gateway" : "interface")
                 .status(NetworkInterfaceStatus.IN_USE)
                 .requesterManaged(true)
@@ -94,10 +96,7 @@ final class NetworkInterfaces {
                 .privateIpAddresses(address)
                 .association(association)
                 .attachment(attachment)
-                .groups(eni.groups().stream()
-                        .filter(id -> Managed.isVisible(scope.get(GROUPS, id)))
-                        .map(id -> groupIdentifier(scope, id))
-                        .toList())
+                .groups(groups.stream().map(id -> groupIdentifier(scope, id)).toList())
                 .tagSet(Tags.of(row))
                 .build();
     }

@@ -4,6 +4,7 @@ import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.aws.metric.NodeMetrics;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
@@ -112,12 +113,14 @@ public final class BalancerMetrics {
         recorder(List.of(List.of(GROUP, group), both)).count("RequestCountPerTarget", requests / Math.max(1, serving));
     }
 
+    /** A hidden balancer has no series. */
     private MetricRecorder recorder(List<List<String>> dimensions) {
+        var row = ElbState.BALANCERS.find(state, placement.balancerArn());
         return new MetricRecorder(
                 metrics,
                 placement.region(),
                 application ? "AWS/ApplicationELB" : "AWS/NetworkELB",
                 atMillis,
-                dimensions);
+                row == null || Managed.isVisible(row) ? dimensions : List.of());
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.eventbridge.controller;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -130,11 +131,16 @@ public final class EcsEventSource implements Replica.Listener {
             }
             var form = new EventForm(state);
             var routed = new Routed(node, state.state());
-            events.forEach((id, happening) -> router.route(
-                    rules,
-                    EventJson.parseObject(new String(form.of(id, happening).json(), StandardCharsets.UTF_8)),
-                    after.nowMillis(),
-                    routed));
+            events.forEach((id, happening) -> {
+                var event = form.of(id, happening);
+                if (!ManagedTasks.owns(event.cluster())) {
+                    router.route(
+                            rules,
+                            EventJson.parseObject(new String(event.json(), StandardCharsets.UTF_8)),
+                            after.nowMillis(),
+                            routed);
+                }
+            });
             add(Check.present(state.realm(), "realm").home(), after.sequence(), routed);
         });
     }

@@ -1,6 +1,8 @@
 package io.gantry.control.services.ecs.api.common;
 
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -72,6 +74,13 @@ public final class NetworkRules {
 
     private static void checkExistence(ClusterState state, AwsVpcConfiguration network) {
         Reply.Rejected rejected = TaskInterfaces.validate(state.state(), SubnetSelector.request(network));
+        for (String id : network.securityGroups()) {
+            // An AppSpec of CodeDeploy gets here without a request of ECS.
+            var group = Ec2State.GROUPS.find(state.state(), id);
+            if (group != null && !Managed.isVisible(group)) {
+                rejected = Ec2State.GROUPS.notFound(id);
+            }
+        }
         if (rejected == null) {
             return;
         }

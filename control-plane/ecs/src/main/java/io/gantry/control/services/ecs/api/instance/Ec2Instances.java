@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.api.instance;
 
+import io.gantry.common.model.ManagedTasks;
+import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
@@ -9,6 +11,7 @@ import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.HostAddress;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +47,13 @@ public final class Ec2Instances implements InstanceSource {
                         .forEach(machine -> instances.compute(
                                 machine.id(), (_, registered) -> instance(group, machine, registered))));
         return instances.values().stream();
+    }
+
+    @Override
+    public boolean isManagedTask(View view, String owner) {
+        TaskId id = TaskId.find(owner);
+        Task task = id == null ? null : view.get(EcsTables.TASKS, id);
+        return task != null && task.cluster().equals(ManagedTasks.CLUSTER);
     }
 
     private static Instance instance(StoredGroup group, Machine machine, @Nullable Instance registered) {

@@ -3,7 +3,9 @@ package io.gantry.control.services.ecs.core.volume;
 import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
 import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
@@ -64,6 +66,9 @@ public final class VolumeSelector {
         VOLUME,
         SPACE
     }
+
+    /** From this feature level on, users' tasks get no hidden volume or snapshot. */
+    private static final int HIDING_LEVEL = 4;
 
     private final View view;
     private final TaskVolume wanted;
@@ -136,9 +141,16 @@ public final class VolumeSelector {
                 next == null ? Stream.empty() : Stream.generate(() -> next));
     }
 
+    /** Null for a hidden row, unless the task is a managed one. A tag can name a volume before that exists. */
+    private <M> @Nullable Resource<M> usable(@Nullable Resource<M> row) {
+        ServiceKey service = wanted.service();
+        boolean managed = service != null && service.cluster().equals(ManagedTasks.CLUSTER);
+        return row == null || managed || Managed.isVisible(row) || view.level() < HIDING_LEVEL ? row : null;
+    }
+
     private void offerNew() {
         Volume spec = TaskVolumes.forEc2(wanted.configuration());
-        Resource<EbsSnapshot> row = spec.snapshotId() == null ? null : SNAPSHOTS.find(view, spec.snapshotId());
+        Resource<EbsSnapshot> row = spec.snapshotId() == null ? null : usable(SNAPSHOTS.find(view, spec.snapshotId()));
         EbsSnapshot from = row == null ? null : row.model();
         if (spec.snapshotId() != null && (from == null || !from.completed())) {
             obstacles.add("is unable to create a volume, because (snapshot "
@@ -157,7 +169,7 @@ public final class VolumeSelector {
         var pool = new ArrayList<>(
                 ids.isEmpty() ? EbsState.volumesOf(view, key).toList() : List.<Resource<EbsVolume>>of());
         for (String id : ids) {
-            Resource<EbsVolume> row = VOLUMES.find(view, id);
+            Resource<EbsVolume> row = usable(VOLUMES.find(view, id));
             EbsVolume.Attachment attachment =
                     row == null ? null : row.model().use().attachment();
             if (row == null) {
