@@ -7,10 +7,13 @@ import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.iam.core.IamState;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,10 +57,17 @@ public final class ExecutionRights {
 
     /**
      * Whether a task without an execution role gets keys of the implicit one, because the worker's key may have more
-     * rights than its launching principal, or none on a KMS key.
+     * rights than its launching principal, none on a KMS key, or none in the task's account and region.
      */
     public static boolean needsImplicitRole(State state, Task task, TaskDefinitionRow row) {
-        return namedRole(task, row) == null && (launchingPrincipalOf(state, task) != null || hasSecrets(row));
+        return namedRole(task, row) == null
+                && (launchingPrincipalOf(state, task) != null || hasSecrets(row) || isOnForeignWorker(state, task));
+    }
+
+    /** Whether a task runs on a worker of the Fargate pool that is registered in another account or region. */
+    private static boolean isOnForeignWorker(State state, Task task) {
+        Worker worker = state.get(EcsTables.WORKERS, task.worker());
+        return worker != null && FargatePool.isProxy(worker);
     }
 
     private static boolean hasSecrets(TaskDefinitionRow row) {
