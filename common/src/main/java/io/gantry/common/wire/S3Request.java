@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The head of a request to S3: its bucket, key, parameters and headers. */
 public final class S3Request {
+    /** A header that handlers get with the signature version of a presigned URL, and otherwise lack. */
+    public static final String PRESIGNED = "x-gantry-presigned";
+
     static final String SIGNING_NAME = "s3";
 
     private static final String AMZ = "x-amz-";
@@ -126,7 +129,20 @@ public final class S3Request {
     /** The same request with its decoded body. */
     HttpRequest with(byte[] body) {
         return new HttpRequest(
-                head.method(), head.path(), head.query(), headers::get, body, head.remote(), head.secure());
+                head.method(),
+                head.path(),
+                head.query(),
+                name -> name.equals(PRESIGNED) ? presignedWith() : headers.get(name),
+                body,
+                head.remote(),
+                head.secure());
+    }
+
+    private @Nullable String presignedWith() {
+        if (head.header("authorization") != null || isAnonymous(head)) {
+            return null;
+        }
+        return SigV2Url.isUsedBy(head) ? "AWS" : "AWS4-HMAC-SHA256";
     }
 
     String method() {

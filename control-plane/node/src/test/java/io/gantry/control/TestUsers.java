@@ -21,13 +21,11 @@ public final class TestUsers {
         return withPolicy(node, allExcept(action, resource));
     }
 
-    /**
-     * The key of a new user who may do anything, but not in Lambda or RDS under a condition, which is given in JSON.
-     */
-    public static AwsBasicCredentials deniedIf(TestNode node, String condition) {
+    /** The key of a new user who may do anything, but not under a condition, which is given in JSON. */
+    public static AwsBasicCredentials deniedIf(TestNode node, String action, String condition) {
         return withPolicy(node, """
                 {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"},
-                 {"Effect": "Deny", "Action": ["lambda:*", "rds:*"], "Resource": "*", "Condition": %s}]}""".formatted(condition));
+                 {"Effect": "Deny", "Action": "%s", "Resource": "*", "Condition": %s}]}""".formatted(action, condition));
     }
 
     /** A policy that allows anything but one action. */

@@ -45,12 +45,14 @@ final class ConditionKeysTest {
     }
 
     private LambdaClient lambdaDeniedIf(String condition) {
-        return node.client(LambdaClient.builder(), TestNode.REGION, TestUsers.deniedIf(node, condition));
+        return node.client(LambdaClient.builder(), TestNode.REGION, TestUsers.deniedIf(node, "lambda:*", condition));
     }
 
     private RdsClient rdsDeniedIf(String key, String value) {
         return node.client(
-                RdsClient.builder(), TestNode.REGION, TestUsers.deniedIf(node, condition("StringEquals", key, value)));
+                RdsClient.builder(),
+                TestNode.REGION,
+                TestUsers.deniedIf(node, "rds:*", condition("StringEquals", key, value)));
     }
 
     private Consumer<CreateFunctionRequest.Builder> inNetwork(String name) {
@@ -164,6 +166,23 @@ final class ConditionKeysTest {
                 .hasMessageContaining(DENIED);
         String arn = user.createDBInstance(database("shop")).dbInstance().dbInstanceArn();
         assertThatThrownBy(() -> user.addTagsToResource(r -> r.resourceName(arn).tags(LIVE)))
+                .hasMessageContaining(DENIED);
+    }
+
+    @Test
+    void removingAPermissionHasItsPrincipal() {
+        LambdaClient owner = node.client(LambdaClient.builder());
+        owner.createFunction(TestFunctions.function("f", role));
+        for (String service : List.of("sns", "s3")) {
+            owner.addPermission(r -> r.functionName("f")
+                    .statementId(service)
+                    .action("lambda:InvokeFunction")
+                    .principal(service + ".amazonaws.com"));
+        }
+        LambdaClient user = lambdaDeniedIf(condition("StringNotEquals", "lambda:Principal", "sns.amazonaws.com"));
+
+        user.removePermission(r -> r.functionName("f").statementId("sns"));
+        assertThatThrownBy(() -> user.removePermission(r -> r.functionName("f").statementId("s3")))
                 .hasMessageContaining(DENIED);
     }
 }

@@ -223,6 +223,11 @@ public final class Authorizer {
                 : Principal.of(Check.present(caller.owner(), caller), "User", Principal.NO_RIGHTS);
     }
 
+    /** The time with which conditions are evaluated. */
+    public long nowMillis() {
+        return clock.nowMillis();
+    }
+
     /** The installation's state after a read barrier. */
     public State currentState() {
         return Callers.currentState(replica, "this node may not know all policies");

@@ -65,6 +65,7 @@ public final class Operation<Q extends SdkPojo> {
         this.level = level;
         this.name = Api.operationName(request);
         this.action = service.actionPrefix() + ':' + name;
+        permissions.conditions.addAll(MemberConditions.of(service.actionPrefix(), name));
     }
 
     /** Sets an action that is not named after the operation, such as {@code s3:ListBucket}. */

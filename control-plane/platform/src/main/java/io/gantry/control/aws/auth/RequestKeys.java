@@ -23,6 +23,10 @@ public final class RequestKeys {
         keys.put("aws:securetransport", caller.secure() || isLoopback(caller.remote()) ? TRUE : FALSE);
         keys.put("aws:viaawsservice", FALSE);
         keys.put("aws:principalisawsservice", FALSE);
+        // As in AWS, only temporary credentials have this key. Gantry has no MFA.
+        if (caller.identity().role() != null) {
+            keys.put("aws:multifactorauthpresent", FALSE);
+        }
         if (!caller.remote().isEmpty()) {
             keys.put("aws:sourceip", List.of(caller.remote()));
         }

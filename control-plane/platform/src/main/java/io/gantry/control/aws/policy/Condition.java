@@ -38,6 +38,7 @@ final class Condition {
     private final boolean ifExists;
     private final String key;
     private final List<Template> values;
+    private final List<UnknownKeys.Rule> unknown;
 
     Condition(String name, String key, List<Template> values) {
         String base = name.substring(name.indexOf(':') + 1);
@@ -54,10 +55,18 @@ final class Condition {
         this.operator = found;
         this.key = key;
         this.values = values;
+        this.unknown = UnknownKeys.rulesOf(key);
     }
 
     String key() {
         return key;
+    }
+
+    /** Whether AWS would have a value for its key, which the request lacks. */
+    boolean isUnknown(Permission request) {
+        return !unknown.isEmpty()
+                && request.valuesOf(key).isEmpty()
+                && unknown.stream().anyMatch(rule -> rule.covers(request));
     }
 
     boolean holds(Permission request) {

@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
  * @param source the type of policy that decided, or that lacks an Allow
  * @param policy the name of the policy that decided; null for an implicit deny
  * @param statement the id of the statement that decided; null for an implicit deny
+ * @param unknownKey a condition key of a denying statement that could not be evaluated, or null
  */
 public record Decision(
         Effect effect,
         Source source,
         @Nullable String policy,
-        @Nullable String statement) {
+        @Nullable String statement,
+        @Nullable String unknownKey) {
+    public Decision(Effect effect, Source source, @Nullable String policy, @Nullable String statement) {
+        this(effect, source, policy, statement, null);
+    }
+
     /** The three results of IAM. */
     public enum Effect {
         ALLOWED,
@@ -45,9 +51,12 @@ public record Decision(
     public String denial(String principalArn, Permission request) {
         String start = "User: %s is not authorized to perform: %s on resource: %s"
                 .formatted(principalArn, request.action(), request.resource());
+        String note = unknownKey == null
+                ? ""
+                : ". Gantry has no value for %s in this request, so a Deny that tests it applies".formatted(unknownKey);
         return effect == Effect.EXPLICIT_DENY
-                ? "%s with an explicit deny in %s %s: %s, statement %s"
-                        .formatted(start, source.article, source.text, policy, statement)
+                ? "%s with an explicit deny in %s %s: %s, statement %s%s"
+                        .formatted(start, source.article, source.text, policy, statement, note)
                 : "%s because no %s allows the %s action".formatted(start, source.text, request.action());
     }
 }

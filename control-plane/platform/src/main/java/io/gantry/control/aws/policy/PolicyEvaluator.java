@@ -71,11 +71,15 @@ public final class PolicyEvaluator {
             for (Statement statement : policy.statements()) {
                 boolean decides = !statement.allows() || !result.allowed();
                 if (decides && statement.appliesTo(names) && statement.covers(action, request)) {
-                    Effect effect = statement.allows() ? Effect.ALLOWED : Effect.EXPLICIT_DENY;
-                    result = new Decision(effect, source, policy.name(), statement.id());
                     if (!statement.allows()) {
-                        return result;
+                        return new Decision(
+                                Effect.EXPLICIT_DENY,
+                                source,
+                                policy.name(),
+                                statement.id(),
+                                statement.unknownKey(action, request));
                     }
+                    result = new Decision(Effect.ALLOWED, source, policy.name(), statement.id());
                 }
             }
         }

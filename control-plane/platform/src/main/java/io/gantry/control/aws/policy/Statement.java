@@ -70,8 +70,18 @@ public final class Statement {
                 && (resources == null
                         || resources.matches(resource -> resource.matchesArn(request.resource(), request)))
                 && conditions.stream()
-                        .allMatch(condition ->
-                                isOnItems(lowerCaseAction, condition) ? !allows : condition.holds(request));
+                        .allMatch(condition -> isOnItems(lowerCaseAction, condition)
+                                ? !allows
+                                : (!allows && condition.isUnknown(request)) || condition.holds(request));
+    }
+
+    /** A key that it tests, and whose value Gantry does not know for a request; null if there is none. */
+    @Nullable String unknownKey(String lowerCaseAction, Permission request) {
+        return conditions.stream()
+                .filter(condition -> isOnItems(lowerCaseAction, condition) || condition.isUnknown(request))
+                .map(Condition::key)
+                .findFirst()
+                .orElse(null);
     }
 
     private static boolean isOnItems(String lowerCaseAction, Condition condition) {

@@ -119,7 +119,9 @@ public final class EcsApi {
 
         <Q extends SdkPojo> Operation<Q> write(
                 Class<Q> type, BiFunction<H, Q, SdkPojo> handler, BiFunction<Scope, Q, List<Permission>> needs) {
-            return needing(write(type, handler), needs).alsoNeeds(EcsPermissions::dependent);
+            return needing(write(type, handler), needs)
+                    .conditions(EcsConditions::of)
+                    .alsoNeeds(EcsPermissions::dependent);
         }
 
         private static <Q extends SdkPojo> Operation<Q> needing(

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Derives the permissions and condition keys of requests that name a definition or a role. */
@@ -39,6 +40,14 @@ public final class EcsPermissions {
         all.addAll(VolumePermissions.of(scope, request));
         all.addAll(passRolesOf(scope, definitionType(request), definitionIn(request)));
         return all;
+    }
+
+    /** The stored definition that a request names; null if there is none. */
+    static @Nullable SdkPojo definitionOf(Scope scope, SdkPojo request) {
+        String name = definitionIn(request);
+        EcsResource.Revision row =
+                name.isEmpty() ? null : definitionType(request).revision(scope, name);
+        return row == null ? null : row.model();
     }
 
     private static String definitionIn(SdkPojo request) {

@@ -4,6 +4,7 @@ import static io.gantry.control.services.ecs.api.EcsResource.DAEMON;
 import static io.gantry.control.services.ecs.api.EcsResource.SERVICE;
 import static io.gantry.control.services.ecs.api.EcsResource.TASK_SET;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.services.ecs.api.cluster.Namespaces;
 import io.gantry.control.services.ecs.api.daemon.DaemonDeployments;
@@ -13,6 +14,7 @@ import io.gantry.control.services.ecs.api.service.ServiceDeployments;
 import io.gantry.control.services.ecs.api.service.Services;
 import io.gantry.control.services.ecs.api.service.TaskSets;
 import io.gantry.control.services.ecs.core.gate.ActionClass;
+import java.util.Map;
 import software.amazon.awssdk.services.ecs.model.ContinueServiceDeploymentRequest;
 import software.amazon.awssdk.services.ecs.model.CreateDaemonRequest;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
@@ -71,7 +73,9 @@ final class ServiceOperations {
                 .unvalidated();
         services.read(ListServicesRequest.class, Services::list, EcsResource::inCluster);
         api.group(log -> log, ActionClass.NAMESPACE_READ, ActionClass.SERVICE_MODIFY)
-                .read(ListServicesByNamespaceRequest.class, Namespaces::services);
+                .read(ListServicesByNamespaceRequest.class, Namespaces::services)
+                .conditions((scope, request) -> Map.of(
+                        "ecs:namespace", EcsConditions.namespaces(scope, RequestMembers.texts(request, "namespace"))));
     }
 
     private static void expressServices(EcsApi api) {

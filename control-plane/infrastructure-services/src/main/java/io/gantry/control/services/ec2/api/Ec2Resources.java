@@ -94,17 +94,12 @@ final class Ec2Resources {
                 scope -> rows.list(DefaultVpc.include(scope.state()), ""),
                 id -> AwsErrors.of(rows.notFound(id)));
         BY_ROWS.put(rows, resource);
-        return resource.namedBy(members).tags(TAGS).conditions(Ec2Resources::vpcKey);
+        return resource.namedBy(members).tags(TAGS).conditions((scope, row) -> Ec2Conditions.of(scope, type, row));
     }
 
     private static <M> @Nullable Resource<M> find(Scope scope, ResourceType<M> rows, String id) {
         Resource<M> stored = rows.find(scope.state(), id);
         return stored != null ? stored : rows.find(DefaultVpc.include(scope.state()), id);
-    }
-
-    private static Map<String, List<String>> vpcKey(Scope scope, Resource<?> row) {
-        String vpc = row.model() instanceof SdkPojo model ? RequestMembers.text(model, "VpcId") : "";
-        return vpc.isEmpty() ? Map.of() : Map.of("ec2:Vpc", List.of(VPC.arn(scope.region(), vpc)));
     }
 
     static Collection<ApiResource<?>> all() {

@@ -52,6 +52,7 @@ final class InstanceLaunches {
                 .tagsIn("TagSpecifications.Tags")
                 .idempotentBy("ClientToken")
                 .sensitive("UserData")
+                .conditions(Ec2Conditions::ofLaunch)
                 .alsoNeeds(LaunchPermissions::of)
                 .withoutEffectBecause("Gantry reads the ECS agent's settings from it, and runs none of it", "UserData")
                 .withoutEffect(

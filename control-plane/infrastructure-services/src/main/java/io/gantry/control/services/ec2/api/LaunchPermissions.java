@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
+import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 import software.amazon.awssdk.services.ec2.model.RunInstancesRequest;
 
 /** Derives what RunInstances needs beside its action on the instance. The request is not validated yet. */
@@ -26,8 +27,7 @@ final class LaunchPermissions {
         } catch (IllegalArgumentException missing) {
             return List.of(Ec2Resources.TEMPLATE.permission(scope, "*"));
         }
-        var data = ModelCopy.into(template.launchTemplateData().toBuilder(), request)
-                .build();
+        var data = merge(template, request);
         var needed = new ArrayList<Permission>();
         Stream.ofNullable(template.launchTemplateId())
                 .forEach(id -> needed.add(Ec2Resources.TEMPLATE.permission(scope, id)));
@@ -38,6 +38,11 @@ final class LaunchPermissions {
                 scope,
                 subnet,
                 RequestMembers.texts(data, "SecurityGroupIds", "SecurityGroups", "NetworkInterfaces.Groups")));
+        String templateArn = template.launchTemplateId() == null
+                ? null
+                : Ec2Resources.TEMPLATE.arn(scope.region(), template.launchTemplateId());
+        needed.replaceAll(each -> each.with("ec2:LaunchTemplate", templateArn)
+                .with("ec2:Region", scope.region().region()));
         // In AWS, it is its role that lets an instance join a cluster.
         if (data.userData() != null) {
             needed.add(Permission.of(
@@ -46,6 +51,12 @@ final class LaunchPermissions {
                     .with("iam:PassedToService", "ec2.amazonaws.com"));
         }
         return needed;
+    }
+
+    /** A template's settings, overridden by those of a request. */
+    static ResponseLaunchTemplateData merge(LaunchTemplateVersion template, RunInstancesRequest request) {
+        return ModelCopy.into(template.launchTemplateData().toBuilder(), request)
+                .build();
     }
 
     /** The ARN of a profile's role; all roles if it has none. */

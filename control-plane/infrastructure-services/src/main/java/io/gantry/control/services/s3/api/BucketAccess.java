@@ -45,7 +45,8 @@ public final class BucketAccess {
      *
      * @param bucket null if there is none, so that only the caller's policies count
      */
-    void require(Caller caller, State root, @Nullable BucketRow bucket, Permission needed) {
+    void require(Caller caller, State root, @Nullable BucketRow bucket, Permission action) {
+        Permission needed = action.with(SignatureKeys.of(caller, authorizer.nowMillis()));
         boolean anonymous = caller.identity().equals(Identity.ANONYMOUS);
         Principal principal = anonymous ? ANONYMOUS : authorizer.principal(root, caller.identity());
         if (bucket == null) {

@@ -57,6 +57,7 @@ public final class S3Operations {
             Map.entry("Delimiter", "s3:delimiter"),
             Map.entry("MaxKeys", "s3:max-keys"),
             Map.entry("ACL", "s3:x-amz-acl"),
+            Map.entry("WebsiteRedirectLocation", "s3:x-amz-website-redirect-location"),
             Map.entry("ServerSideEncryption", "s3:x-amz-server-side-encryption"),
             Map.entry("SSEKMSKeyId", "s3:x-amz-server-side-encryption-aws-kms-key-id"),
             Map.entry("StorageClass", "s3:x-amz-storage-class"),
@@ -179,6 +180,14 @@ public final class S3Operations {
         Map<String, List<String>> keys = Permission.prefixed("s3:RequestObjectTag/", tags);
         if (!tags.isEmpty()) {
             keys.put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
+        }
+
+        switch (Api.operationName(request.getClass().getSimpleName())) {
+            case "PutObject", "CopyObject", "CompleteMultipartUpload" ->
+                keys.put("s3:ObjectCreationOperation", List.of("true"));
+            case "CreateMultipartUpload", "UploadPart", "UploadPartCopy" ->
+                keys.put("s3:ObjectCreationOperation", List.of("false"));
+            default -> {}
         }
         CONDITION_KEYS.forEach((member, key) ->
                 Optional.ofNullable(Members.text(request, member)).ifPresent(value -> keys.put(key, List.of(value))));

@@ -9,12 +9,9 @@ import static io.gantry.control.services.engines.api.RowKind.INVALID;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.engines.api.ServerRequests;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.AddTagsToResourceRequest;
@@ -126,21 +123,8 @@ public final class CacheOperations {
                 .otherMembers(CacheApi.MEMBERS)
                 .sensitive("AuthToken")
                 .on(PARAMETER_GROUPS.kind().resource());
-        ServerRequests.conditions(
-                operation,
-                Map.of(
-                        "elasticache:CacheNodeType",
-                        "CacheNodeType",
-                        "elasticache:EngineType",
-                        "Engine",
-                        "elasticache:EngineVersion",
-                        "EngineVersion"));
         if (operation.name().startsWith("Create")) {
             operation.on(SUBNET_GROUPS.kind().resource());
-            Stream.of("AtRestEncryptionEnabled", "TransitEncryptionEnabled", "AuthToken")
-                    .forEach(member -> operation.condition(
-                            "elasticache:" + member.replace("Token", "TokenEnabled"),
-                            request -> !RequestMembers.isEmpty(RequestMembers.valueOf(request, member))));
         }
         for (String each : (fixed + " IpDiscovery=ipv4 SnapshotRetentionLimit=0").split(" ", -1)) {
             String[] parts = each.split("=", 2);

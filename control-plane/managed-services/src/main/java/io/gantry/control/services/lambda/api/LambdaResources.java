@@ -90,7 +90,7 @@ public final class LambdaResources {
                 partial.matches() && scope.resolvesAccount(partial.group(1)) ? partial.group(2) : text);
     }
 
-    private static String qualifiedName(SdkPojo request) {
+    static String qualifiedName(SdkPojo request) {
         String name = RequestMembers.text(request, "FunctionName");
         String qualifier = RequestMembers.text(request, "Qualifier");
         return qualifier.isEmpty() || FunctionName.parse(name).qualifier().equals(qualifier)

@@ -38,7 +38,8 @@ public final class PermissionApi {
                 .condition("lambda:Principal", AddPermissionRequest::principal)
                 .rejects("FunctionUrlAuthType", "InvokedViaFunctionUrl", "EventSourceToken");
         service.writeVoid(RemovePermissionRequest.class, (context, request) -> put(context, request, null))
-                .on(QUALIFIED);
+                .on(QUALIFIED)
+                .conditions(LambdaConditions::removedPrincipal);
         service.read(GetPolicyRequest.class, (context, request) -> {
                     FunctionRow function = FUNCTION.get(context, request).model();
                     String policy = function.policy(
