@@ -5,6 +5,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.lambda.core.FunctionRevision;
 import java.util.List;
 
@@ -16,8 +17,6 @@ import java.util.List;
  * @param required whether the pool has a worker of it, even one that is lost or drains
  */
 record FunctionPlacement(String architecture, boolean required) {
-    private static final String ATTRIBUTE = "ecs.cpu-architecture";
-
     static FunctionPlacement of(State state, FunctionRevision revision) {
         List<String> named = revision.config().architecturesAsStrings();
         var own = new FunctionPlacement(named.isEmpty() ? "x86_64" : named.getFirst(), true);
@@ -33,12 +32,12 @@ record FunctionPlacement(String architecture, boolean required) {
     }
 
     boolean allows(Worker worker) {
-        return !required || architecture.equals(worker.attributes().get(ATTRIBUTE));
+        return !required || architecture.equals(worker.attributes().get(ServerCopy.ARCHITECTURE));
     }
 
     /** What a task needs of its worker. */
     List<String> attributes() {
-        return required ? List.of(ATTRIBUTE + '=' + architecture) : List.of();
+        return required ? List.of(ServerCopy.ARCHITECTURE + '=' + architecture) : List.of();
     }
 
     String noRoom() {
