@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /** Each of three workers is drained, switched off and brought back, while clients use everything that runs on them. */
@@ -89,8 +90,29 @@ final class MaintenanceIT {
         assertThat(Integer.parseInt(call(url + "/visits", null).strip()))
                 .as("the cache kept the session")
                 .isGreaterThan(1);
+        keepsServingWhileAllWorkersDrain(functions, url);
         functions.deleteAll();
         terraform.destroy();
+    }
+
+    private void keepsServingWhileAllWorkersDrain(Functions functions, String url) throws Exception {
+        functions.invoke("echo", "warm");
+        try (EcsClient home = functions.tools.shared.client(EcsClient.builder(), 1, "us-east-1")) {
+            List<String> workers = home.listContainerInstances().containerInstanceArns();
+            home.updateContainerInstancesState(
+                    r -> r.containerInstances(workers).status("DRAINING"));
+            for (String worker : List.of("w1", "w2", "w3")) {
+                var waited = functions.tools.shared.gantry.run("drain", worker, "--wait", "--timeout", "2");
+                assertThat(waited.output())
+                        .containsPattern(
+                                "is drained, and can be switched off|(?s)is not drained.*(keeps running|keeps serving|waits for its standby)");
+            }
+            assertThat(functions.invoke("echo", "still")).isEqualTo("\"still\"");
+            assertThat(call(url + "/notes", "still")).isEqualTo("saved\n");
+            functions.sqs.sendMessage(r -> r.queueUrl("jobs").messageBody("still"));
+            home.updateContainerInstancesState(
+                    r -> r.containerInstances(workers).status("ACTIVE"));
+        }
     }
 
     private static Terraform deployExample(Databases db, Path directory) throws Exception {

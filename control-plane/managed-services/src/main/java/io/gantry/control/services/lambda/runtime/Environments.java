@@ -16,6 +16,7 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.service.ManagedServices;
+import io.gantry.control.services.ecs.core.reconcile.DrainMoves;
 import io.gantry.control.services.ecs.core.reconcile.Losses;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -74,11 +75,15 @@ public final class Environments {
                     .toList();
         }
 
+        /** One on a draining worker serves only while no other worker can run the function. */
         boolean isServedBy(Task task) {
-            Worker worker = ClusterState.of(context.state()).workers().get(task.worker());
+            ClusterState state = ClusterState.of(context.state());
+            Worker worker = state.workers().get(task.worker());
             return identity.equals(task.origin().startedBy())
                     && worker != null
-                    && worker.status() == Worker.Status.ACTIVE
+                    && (worker.status() == Worker.Status.ACTIVE
+                            || !DrainMoves.isReplaceable(
+                                    state, task, context.node().random()))
                     && placement.allows(worker)
                     && context.node().clock().nowMillis() - task.times().createdAt() < FunctionTasks.MAX_AGE.toMillis();
         }

@@ -26,6 +26,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
@@ -42,6 +43,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 
 /**
  * Simulates a command and the reconciliation of the services that it touches, on a copy of the state. Tasks reach
@@ -61,6 +63,7 @@ public final class DryRun {
     private final List<Step> steps = new ArrayList<>();
     private final long began;
     private State root;
+    private int nextHostPort = 1_025;
     private long nowMillis;
 
     private DryRun(ClusterState state, IdSource ids, RandomGenerator random) {
@@ -248,7 +251,7 @@ public final class DryRun {
                 state().aliveOf(key)
                         .filter(task -> isConnected(task))
                         .filter(task -> task.mustStop() || task.last() == Status.PENDING)
-                        .map(DryRun::observationOf)
+                        .map(task -> observationOf(state(), task))
                         .forEach(seen::add);
             }
             if (!seen.isEmpty()) {
@@ -284,7 +287,27 @@ public final class DryRun {
         }
     }
 
-    private static Observation observationOf(Task task) {
+    /** A task in bridge or host mode becomes a target only once its ports are known. */
+    private List<NetworkBinding> bindingsOf(ClusterState state, Task task, String container) {
+        TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
+        return row == null || task.attachment() != null
+                ? List.of()
+                : row.definition().containerDefinitions().stream()
+                        .filter(each -> each.name().equals(container))
+                        .flatMap(each -> each.portMappings().stream())
+                        .filter(mapping -> mapping.containerPort() != null)
+                        .map(mapping -> NetworkBinding.builder()
+                                .containerPort(mapping.containerPort())
+                                .protocol(mapping.protocolAsString())
+                                .hostPort(
+                                        mapping.hostPort() == null || mapping.hostPort() == 0
+                                                ? nextHostPort++
+                                                : mapping.hostPort())
+                                .build())
+                        .toList();
+    }
+
+    private Observation observationOf(ClusterState state, Task task) {
         Status status = task.wanted() ? Status.RUNNING : Status.STOPPED;
         List<ContainerSeen> containers = task.containers().stream()
                 .map(each -> new ContainerSeen(
@@ -294,7 +317,7 @@ public final class DryRun {
                         null,
                         null,
                         null,
-                        null,
+                        task.wanted() ? bindingsOf(state, task, each.name()) : null,
                         each.health() == Health.UNCHECKED ? null : Health.HEALTHY))
                 .toList();
         return new Observation(task.id(), status, null, containers, 0, 0, 0);
