@@ -101,11 +101,13 @@ final class MaintenanceIT {
             List<String> workers = home.listContainerInstances().containerInstanceArns();
             home.updateContainerInstancesState(
                     r -> r.containerInstances(workers).status("DRAINING"));
-            for (String worker : List.of("w1", "w2", "w3")) {
-                var waited = functions.tools.shared.gantry.run("drain", worker, "--wait", "--timeout", "2");
+            for (String member : functions.tools.containers("notes")) {
+                var waited = functions.tools.shared.gantry.run(
+                        "drain", functions.tools.worker(member), "--wait", "--timeout", "3");
+                assertThat(waited.code()).isNotZero();
                 assertThat(waited.output())
                         .containsPattern(
-                                "is drained, and can be switched off|(?s)is not drained.*(keeps running|keeps serving|waits for its standby)");
+                                "(?s)is not drained.*database notes [^\\n]*(keeps running|waits for its standby)");
             }
             assertThat(functions.invoke("echo", "still")).isEqualTo("\"still\"");
             assertThat(call(url + "/notes", "still")).isEqualTo("saved\n");

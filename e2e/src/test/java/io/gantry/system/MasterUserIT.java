@@ -111,6 +111,10 @@ final class MasterUserIT {
                         CREATE TABLE big AS SELECT repeat('x', 1000) FROM generate_series(1, 120000); DROP TABLE big; CHECKPOINT;
                         """.repeat(2) + "SELECT wal_status FROM pg_replication_slots"))
                 .isEqualTo("lost");
+
+        source.reboot("admin_password=restored", "parameters=");
+        assertThat(source.sql("SELECT count(*), current_setting('wal_level') FROM pg_replication_slots"))
+                .isEqualTo("0|replica");
     }
 
     @ParameterizedTest

@@ -8,6 +8,8 @@ import io.gantry.system.EngineContainers.Member;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the scripts of a primary and its standby do by themselves. */
 @Tag("multi-az")
@@ -119,8 +121,12 @@ final class PostgresStandbyIT {
         SLOW.value(text, member::report, report -> report.text("failure").contains(text));
     }
 
-    @Test
-    void aStandbyThatLacksWalIsCopiedAgain() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyThatLacksWalIsCopiedAgain(boolean lacksRoom) throws Exception {
+        if (lacksRoom) {
+            second.run("head -c $(($(stat -f -c '%a * %S' /data) - 75000000)) /dev/zero >/data/fill");
+        }
         blackhole("add");
         first.tell("synchronous=false").awaitConfigured();
         second.tell("synchronous=false").awaitConfigured();

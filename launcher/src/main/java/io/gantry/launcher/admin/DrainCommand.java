@@ -94,6 +94,7 @@ public final class DrainCommand implements Callable<Integer> {
         try {
             api.operate("drain", request(worker));
         } catch (ApiClient.RefusedException refused) {
+            requireDenial(refused);
             System.out.printf(
                     "Services stop tasks as far as their minimumHealthyPercent allows. %s%n",
                     TerminalText.line(String.valueOf(refused.getMessage())));
@@ -150,7 +151,7 @@ public final class DrainCommand implements Callable<Integer> {
         }
     }
 
-    /** Callers who are not operators, and those of older nodes, learn only what ECS's API tells. */
+    /** Callers who are not operators learn only what ECS's API tells. */
     private List<String> left(Remote plane, ContainerInstance worker) {
         if (seesAll) {
             try {
@@ -158,6 +159,7 @@ public final class DrainCommand implements Callable<Integer> {
                 requireDraining(reply.path("status").asString());
                 return DrainProgress.sentences(reply);
             } catch (ApiClient.RefusedException refused) {
+                requireDenial(refused);
                 seesAll = false;
                 System.out.printf(
                         "Volumes, load balancers and other accounts and regions are not checked. %s%n",
@@ -168,6 +170,16 @@ public final class DrainCommand implements Callable<Integer> {
         requireDraining(now.status());
         int tasks = now.runningTasksCount() + now.pendingTasksCount();
         return tasks == 0 ? List.of() : List.of("%d tasks are left.".formatted(tasks));
+    }
+
+    /** Any other refusal, such as that of a node of an earlier release, must not end in "drained". */
+    private static void requireDenial(ApiClient.RefusedException refused) {
+        if (!refused.code().equals("AccessDeniedException")) {
+            throw new io.gantry.launcher.text.Failure(
+                    "The drain cannot be followed. If a node runs an earlier release, upgrade it first. "
+                            + refused.getMessage(),
+                    refused);
+        }
     }
 
     private static void requireDraining(String status) {

@@ -76,16 +76,24 @@ install_copy() {
 # Rewinds a former primary, or else copies the new one. Usable data stays until the copy is complete.
 follow_primary() {
     local attempts=0
-    if [ -f "$run/outdated" ] && rm "$run/outdated" && [ "$synchronous" = false ]; then copy_primary && install_copy; fi
+    if [ -f "$run/outdated" ] && rm "$run/outdated" && [ "$synchronous" = false ]; then
+        # A standby has nothing that the primary lacks, so without room for two copies its data goes first.
+        await_primary
+        if has_room_for_copy; then copy_primary && install_copy; else store /data/incomplete </dev/null; fi
+    fi
     until has_usable_data && [ -f "$PGDATA/standby.signal" ]; do
         await_primary
         if ! has_usable_data; then
             rm -rf "$PGDATA" && rm -f /data/incomplete
         elif ((attempts++ < max_rewind_attempts)); then
-            rewind || sleep 2
+            # It changes the data in place, so a stop waits for it.
+            touch "$run/uninterruptible"
+            [ -f "$run/stopping" ] || rewind || has_usable_data
+            rm "$run/uninterruptible"
+            [ -f "$PGDATA/standby.signal" ] || sleep 2
             continue
         fi
-        if copy_primary; then install_copy; else sleep 10; fi
+        if copy_primary; then install_copy; else attempts=0 && sleep 10; fi
     done
 }
 
@@ -103,7 +111,8 @@ watch_standby() {
         fi
         if [ -z "$progress" ] || [ "$progress" != "$last_progress" ]; then
             last_progress=$progress
-        elif [ -z "$was_restarted" ] || { has_room_for_copy && touch "$run/outdated"; }; then
+        else
+            if [ -n "$was_restarted" ]; then touch "$run/outdated"; fi
             stop_engine
             last_progress='' was_restarted=true next_watch=0
         fi

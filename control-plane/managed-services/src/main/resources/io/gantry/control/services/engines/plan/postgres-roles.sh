@@ -22,9 +22,10 @@ has_admin_password() {
 }
 
 # New or restored data gets the password before the engine starts. The master user can read its
-# hash, and an MD5 hash would be enough to connect.
+# hash, and an MD5 hash would be enough to connect. The replication slots of restored data are the source's.
 set_admin_password() {
     has_admin_password || {
+        rm -rf "$PGDATA"/pg_replslot/*
         postgres --single "${quiet_options[@]}" -c exit_on_error=on -c password_encryption=scram-sha-256 rdsadmin \
             <<<"ALTER ROLE rdsadmin PASSWORD '${admin_password//\'/\'\'}'" >/dev/null &&
             sha256sum <<<"$admin_password" | store "$PGDATA/gantry.admin"

@@ -9,6 +9,7 @@ shopt -s nullglob
 umask 077
 run=/tmp/gantry
 accepted=/data/accepted.$GANTRY_SERVER
+max_uninterruptible_seconds=300
 
 # Replaces a file with the standard input, atomically and durably.
 store() {
@@ -78,9 +79,11 @@ is_launching() {
 }
 
 stop_engine() {
+    local deadline=$((SECONDS + max_uninterruptible_seconds))
     if [ -z "$engine" ]; then return; fi
     rm -f "$run/configured"
     touch "$run/stopping"
+    while [ -f "$run/uninterruptible" ] && is_launching && ((SECONDS < deadline)); do sleep 0.2; done
     if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then
         # A signal interrupts wait.
         while kill -0 "$engine" 2>/dev/null; do wait "$engine"; done
@@ -88,7 +91,7 @@ stop_engine() {
     # Nothing of it may still use the data when the next one starts.
     if [ $$ = 1 ]; then kill -KILL -1 2>/dev/null; fi
     wait 2>/dev/null
-    rm "$run/stopping"
+    rm -f "$run"/{stopping,uninterruptible}
     engine=
 }
 
@@ -139,7 +142,7 @@ reconcile() {
 
 supervise() {
     local engine='' stamp='' prepared='' role='' start='' starting='' stopping=''
-    rm -f "$run"/{configured,flushed,idle,stopping}
+    rm -f "$run"/{configured,flushed,idle,stopping,uninterruptible}
     mkfifo "$run/idle"
     # The timeout of read would abort a trap that takes time.
     trap stopping=true TERM INT
@@ -167,9 +170,9 @@ report_usage() {
 }
 
 probe() {
-    local name received=$run/received.$$
+    local name received
     if [ $# = 1 ]; then
-        cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && chmod 400 "$received" && sync "$received" &&
+        received=$(mktemp "$run/received.XXXXXXXX") && cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && chmod 400 "$received" && sync "$received" &&
             mv -f "$received" "$run/desired/$1" || exit
     fi
     : >"$run/probed"

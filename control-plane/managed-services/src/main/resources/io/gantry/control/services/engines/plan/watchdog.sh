@@ -21,7 +21,7 @@ watch_disk() {
 unflushed_seconds() {
     local flushed
     flushed=$(content "$run/flushed")
-    echo $((flushed ? $(uptime_seconds) - flushed : 0))
+    if [[ $flushed =~ ^[0-9]+$ ]]; then echo $(($(uptime_seconds) - flushed)); else echo 0; fi
 }
 
 # Prints the CPU ticks and the disk bytes of the processes with these directories in /proc.

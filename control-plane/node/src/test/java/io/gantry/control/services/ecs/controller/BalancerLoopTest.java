@@ -22,6 +22,7 @@ import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
@@ -118,6 +119,13 @@ final class BalancerLoopTest {
                 .singleElement()
                 .matches(DrainItem::blocked);
         assertThat(state()).isEqualTo("active");
+
+        node.submit(new InstanceCommand.DrainWorker(second, 10_000, null));
+        assertThat(DrainItem.on(node.log.state(), second, new Random(1))).hasSize(1);
+        pass(15);
+        assertThat(DrainItem.on(node.log.state(), second, new Random(1)))
+                .as("after the deadline")
+                .isEmpty();
     }
 
     @Test

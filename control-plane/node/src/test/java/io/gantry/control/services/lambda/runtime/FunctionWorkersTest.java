@@ -122,7 +122,7 @@ final class FunctionWorkersTest {
                         .engine("postgres")
                         .dbInstanceClass("db.t3.micro")
                         .allocatedStorage(2)
-                .publiclyAccessible(false)
+                        .publiclyAccessible(false)
                         .masterUsername("app")
                         .masterUserPassword("long-enough"));
         node.time.advance(Duration.ofMinutes(1));

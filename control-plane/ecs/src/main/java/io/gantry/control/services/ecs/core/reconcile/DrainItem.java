@@ -59,7 +59,12 @@ public record DrainItem(
             state.aliveOn(worker).forEach(task -> items.add(of(state, task, random)));
             Volumes.unsavedOn(state.state(), worker).forEach(volume -> items.add(of(state, volume)));
         }
-        balancersOn(root, worker).forEach(items::add);
+        Worker row = ClusterState.of(root).workers().get(worker);
+        long deadline = row == null || row.drain() == null ? 0 : row.drain().deadlineAtMillis();
+        // A load balancer that cannot move serves until the machine is switched off.
+        balancersOn(root, worker)
+                .filter(item -> !item.blocked() || deadline == 0 || deadline > root.nowMillis())
+                .forEach(items::add);
         return items;
     }
 
