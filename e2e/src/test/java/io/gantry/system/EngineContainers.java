@@ -135,9 +135,10 @@ final class EngineContainers implements AutoCloseable {
             return probe("", "probe");
         }
 
+        /** The supervisor kills all processes when it stops an engine. The control plane repeats such a probe too. */
         private Report probe(String input, String... arguments) throws Exception {
             return Report.parse(sh(
-                    "docker exec -i $1 \"${@:3}\" <<<\"$2\"",
+                    "until report=$(docker exec -i $1 \"${@:3}\" <<<\"$2\"); do [ $? = 137 ] || exit 1; done; echo \"$report\"",
                     Stream.concat(Stream.of(id, input), DesiredState.command(arguments).stream())
                             .toArray(String[]::new)));
         }

@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 
 /** A Deny on a service's condition key applies where AWS's value matches, and where Gantry has no value. */
+@SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
 final class ServiceConditionKeysTest {
     private static final String DENIED = "explicit deny";
 

@@ -56,6 +56,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The resources that a database runs on cannot be used or seen through other services. */
+@SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
 final class ManagedResourceGuardTest {
     private static final String CLUSTER = "gantry.managed";
     private final TestNode node = new TestNode();
