@@ -96,6 +96,10 @@ install_proxy_peers() {
     /usr/bin/python3 -c 'import grpc' 2>/dev/null || install_packages python3-grpcio
 }
 
+install_ceph() {
+    require_commands ceph-mon:ceph-mon ceph-osd:ceph-osd rbd:ceph-common rbd-fuse:rbd-fuse
+}
+
 install_skopeo() {
     require_commands skopeo:skopeo
 }

@@ -140,6 +140,10 @@ credentials-file: /etc/gantry/credentials
 #volume-dir: /var/lib/gantry/worker/volumes
 #volume-freeze-limit: 30s
 
+# Keeps new volumes in an RBD pool, so that they outlive this machine. Set both or neither.
+#ceph-config: /etc/ceph/gantry.conf
+#ceph-pool: gantry
+
 # trace, debug, info, warn or error
 #log-level: info
 

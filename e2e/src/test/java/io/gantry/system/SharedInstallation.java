@@ -37,6 +37,7 @@ final class SharedInstallation {
     private static SharedInstallation started;
     private static boolean wantsStrictIam;
     private static int workers = 2;
+    private static Map<String, String> moreSettings = Map.of();
 
     final GantryScript gantry;
     private final int port = TestPorts.reserve(PORTS);
@@ -53,6 +54,7 @@ final class SharedInstallation {
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
         settings.put("GANTRY_PROMETHEUS_URL", "http://" + prometheusAddress());
         settings.put("GANTRY_DYNAMODB_ENGINE", "http://127.0.0.1:" + tablesPort);
+        settings.putAll(moreSettings);
         updateIamSetting();
         gantry = GantryScript.packed(directory, directory.resolve("home"), settings);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
@@ -77,6 +79,12 @@ final class SharedInstallation {
     static synchronized void useWorkers(int count) {
         assertThat(started).as("an installation that has started").isNull();
         workers = count;
+    }
+
+    /** Like {@link #useWorkers}. */
+    static synchronized void useSettings(Map<String, String> variables) {
+        assertThat(started).as("an installation that has started").isNull();
+        moreSettings = variables;
     }
 
     /** Takes effect at the next {@link #get}, so that consecutive strict tests share one restart. */

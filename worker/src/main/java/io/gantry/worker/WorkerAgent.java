@@ -389,6 +389,10 @@ public final class WorkerAgent implements AutoCloseable {
         attributes.put(
                 AcsMessage.GantryVolumeMessage.CAPACITY,
                 Long.toString(config.volumes().capacityGib()));
+        String pool = volumes.cephPool();
+        if (pool != null) {
+            attributes.put(AcsMessage.GantryVolumeMessage.CEPH_POOL, pool);
+        }
         attributes.putAll(config.attributes());
         config.forbidden().forEach(access -> attributes.put(access.attribute(), "false"));
         List<String> capabilities = new ArrayList<>(Machine.capabilities());

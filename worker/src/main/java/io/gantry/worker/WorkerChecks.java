@@ -73,7 +73,8 @@ public final class WorkerChecks implements AutoCloseable {
                 List.of(
                         config.dataDirectory().toAbsolutePath(),
                         config.volumes().directory()),
-                nodes);
+                nodes,
+                config.volumes().ceph());
     }
 
     private static Map<String, Path> namespaces(

@@ -113,6 +113,8 @@ public record WorkerConfig(
             "EFS_DIR",
             "VOLUME_DIR",
             "VOLUME_FREEZE_LIMIT",
+            "CEPH_CONFIG",
+            "CEPH_POOL",
             "GPUS",
             "ALLOW_PRIVILEGED",
             "ALLOW_HOST_MOUNTS",

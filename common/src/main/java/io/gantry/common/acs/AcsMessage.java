@@ -436,6 +436,9 @@ public sealed interface AcsMessage {
         /** The attribute that limits the total size of a worker's volumes, in GiB. */
         public static final String CAPACITY = "gantry.ebs.capacity-gib";
 
+        /** The attribute whose value identifies the Ceph cluster and pool that a worker reaches. */
+        public static final String CEPH_POOL = "gantry.capability.ceph";
+
         /** The attribute of workers that have restic, and so can run jobs. */
         public static final String BACKUP_CAPABILITY = "gantry.capability.restic";
 

@@ -22,7 +22,8 @@ public enum HostCheck {
     CREDENTIALS,
     /** What the worker finds while it keeps its networks in place, and cannot repair. */
     NETWORK,
-    GUARANTEES;
+    GUARANTEES,
+    CEPH;
 
     public String id() {
         return name().toLowerCase(Locale.ROOT);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param fileSystemType ext3, ext4 or xfs; a volume from a snapshot has the snapshot's
  * @param source what a new volume is restored from; null for an empty one. Only read for {@link Intent#CREATE}
  * @param passphrase null unless the volume is encrypted
+ * @param shared null unless the volume is in Ceph
  */
 public record DesiredVolume(
         VolumeKey key,
@@ -18,7 +19,28 @@ public record DesiredVolume(
         long sizeBytes,
         String fileSystemType,
         @Nullable ResticSnapshot source,
-        @Nullable VolumePassphrase passphrase) {
+        @Nullable VolumePassphrase passphrase,
+        @Nullable Shared shared) {
+
+    /**
+     * A worker's right to a volume in Ceph.
+     *
+     * @param epoch higher than that of every earlier attachment
+     * @param task the id of the only task that may mount it; null while it is detached
+     * @param sinceMillis when it was attached or detached
+     */
+    public record Shared(String pool, long epoch, @Nullable String task, long sinceMillis) {}
+
+    /** A volume on the worker's disk. */
+    public DesiredVolume(
+            VolumeKey key,
+            Intent intent,
+            long sizeBytes,
+            String fileSystemType,
+            @Nullable ResticSnapshot source,
+            @Nullable VolumePassphrase passphrase) {
+        this(key, intent, sizeBytes, fileSystemType, source, passphrase, null);
+    }
 
     public DesiredVolume {
         requireNonNull(key, "key");

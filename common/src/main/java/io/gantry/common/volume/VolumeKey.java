@@ -10,6 +10,9 @@ import static java.util.Objects.requireNonNull;
  *     was lost; a worker keeps generations apart
  */
 public record VolumeKey(String id, long generation) {
+    /** The tag that asks for a volume to be on a worker's disk or in Ceph. */
+    public static final String STORAGE_TAG = "gantry:volume-storage";
+
     public VolumeKey {
         requireNonNull(id, "id");
     }

@@ -10,13 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param sizeBytes the size that it has now
  * @param taskArn the task for which it is mounted; null once that task's containers have stopped
  * @param error why it failed; in other states, the failure that is being retried
+ * @param releasedAtMillis for a detached volume in Ceph that the worker has closed, the time at which it was detached
  */
 public record VolumeStatus(
         VolumeKey key,
         State state,
         long sizeBytes,
         @Nullable String taskArn,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable Long releasedAtMillis) {
+
+    public VolumeStatus(VolumeKey key, State state, long sizeBytes, @Nullable String taskArn, @Nullable String error) {
+        this(key, state, sizeBytes, taskArn, error, null);
+    }
 
     public VolumeStatus {
         requireNonNull(key, "key");

@@ -74,7 +74,8 @@ final class MachineChecks {
                 NetworkSettings.Mode.AUTO,
                 HostChecks.ContainerEngineUse.OPTIONAL,
                 List.of(files.data(Kind.WORKER)),
-                List.of()));
+                List.of(),
+                null));
     }
 
     /** Its members share the machine and one disk. */

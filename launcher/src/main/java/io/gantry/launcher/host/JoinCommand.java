@@ -12,9 +12,14 @@ import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.options.BalancerRangeOption;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.worker.volume.Ceph;
+import io.gantry.worker.volume.CephSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +52,15 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin
     private final BalancerRangeOption balancers = new BalancerRangeOption();
 
+    @Option(
+            names = "--ceph-config",
+            paramLabel = "FILE",
+            description = "Ceph's configuration file, to keep this worker's volumes in --ceph-pool")
+    private @Nullable Path cephConfig;
+
+    @Option(names = "--ceph-pool", paramLabel = "POOL", description = "RBD pool for new volumes")
+    private @Nullable String cephPool;
+
     @Mixin
     private final HostChangeOptions changes = new HostChangeOptions();
 
@@ -66,17 +80,38 @@ public final class JoinCommand implements Callable<Integer> {
             throw new Failure("--client-range is for nodes, but this is a worker's token.");
         }
         changes.validate();
+        Map<String, String> ceph = cephSettings(token.role());
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
         HostFiles files = host.files();
         files.locked(() -> {
             switch (token.role()) {
                 case NODE -> joinNode(client, HostService.of(files, Kind.CONTROL_PLANE, progress));
-                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress), range);
+                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress), range, ceph);
             }
         });
         DoctorCommand.printFindings(files);
         return 0;
+    }
+
+    /** Validates the options before anything is written. */
+    private Map<String, String> cephSettings(JoinToken.Role role) {
+        if (cephConfig == null && cephPool == null) {
+            return Map.of();
+        }
+        if (cephConfig == null || cephPool == null || role == JoinToken.Role.NODE) {
+            throw new Failure("--ceph-config and --ceph-pool go together, and with a worker's token.");
+        }
+        if (!CephSettings.isPoolName(cephPool)) {
+            throw new Failure("--ceph-pool must have " + CephSettings.POOL_FORM + '.');
+        }
+        try {
+            CephSettings ceph = Ceph.of(new CephSettings(cephConfig.toAbsolutePath(), cephPool))
+                    .settings();
+            return new TreeMap<>(Map.of("ceph-config", ceph.config().toString(), "ceph-pool", ceph.pool()));
+        } catch (IOException invalid) {
+            throw new Failure("--" + invalid.getMessage() + '.', invalid);
+        }
     }
 
     private void joinNode(JoinClient client, HostService service) throws IOException {
@@ -115,11 +150,14 @@ public final class JoinCommand implements Callable<Integer> {
         service.progress().done("the node %s is ready, as one of %d".formatted(config.node(), membership.size()));
     }
 
-    private void joinWorker(JoinClient client, HostService service, @Nullable String balancerRange) throws IOException {
+    private void joinWorker(
+            JoinClient client, HostService service, @Nullable String balancerRange, Map<String, String> ceph)
+            throws IOException {
         var worker = new WorkerSetup(service.files(), service, client.http());
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());
-            worker.validateBalancerRange(balancerRange);
+            worker.validateSetting("balancer-range", balancerRange);
+            ceph.forEach(worker::validateSetting);
             if (worker.mayUseEngine()) {
                 var _ = changes.provideEngine(service);
             }
@@ -132,6 +170,7 @@ public final class JoinCommand implements Callable<Integer> {
                     handshake.authority(),
                     client.redeem(self.name()),
                     balancerRange,
+                    ceph,
                     changes.provideEngine(service));
         }
         changes.applyForWorker(service.files(), service.progress());

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointRequest;
@@ -31,6 +32,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
             X509Certificate authority,
             JoinClient.Grant grant,
             @Nullable String balancerRange,
+            Map<String, String> more,
             boolean hasEngine)
             throws IOException {
         files.writeAuthority(authority);
@@ -59,6 +61,7 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         if (balancerRange != null) {
             settings.put("balancer-range", balancerRange);
         }
+        settings.putAll(more);
         files.writeConfig(Kind.WORKER, settings);
         service.progress().done("wrote %s for the worker %s".formatted(files.config(Kind.WORKER), self.name()));
     }
@@ -74,12 +77,12 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         }
     }
 
-    /** Fails if a range is given, and the worker's file has another. */
-    void validateBalancerRange(@Nullable String range) {
-        if (range != null && !range.equals(settings().raw("BALANCER_RANGE"))) {
-            throw new Failure(
-                    "This machine is a worker already. Set \"balancer-range: %s\" in %s, and restart the worker."
-                            .formatted(range, files.config(Kind.WORKER)));
+    /** Fails if a value is given, and the worker's file has another. */
+    void validateSetting(String name, @Nullable String value) {
+        if (value != null
+                && !value.equals(settings().raw(name.toUpperCase(Locale.ROOT).replace('-', '_')))) {
+            throw new Failure("This machine is a worker already. Set \"%s: %s\" in %s, and restart the worker."
+                    .formatted(name, value, files.config(Kind.WORKER)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.gantry.simulator.Simulation;
 import io.gantry.simulator.autoscaling.ScalingSimulation;
 import io.gantry.simulator.fault.Fault;
 import io.gantry.simulator.fault.FaultKind;
+import io.gantry.simulator.volume.SharedVolumeSimulation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,10 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     /** Names the runs of {@link ScalingSimulation} instead of a scenario. */
     private static final String AUTOSCALING = "AUTOSCALING";
 
+    /** Names the runs of {@link SharedVolumeSimulation}. */
+    private static final String VOLUMES = "VOLUMES";
+
+    private final String runs;
     private final Plan.@Nullable Shape shape;
 
     /** Empty for those of the scenario. */
@@ -40,6 +45,7 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
      * {@code faults=6} (a minute), {@code nodes=5} or {@code lost=10} (seconds).
      */
     public Trial(String runs) {
+        this.runs = runs;
         String[] words = runs.split(" ", -1);
         var numbers = new HashMap<String, Integer>();
         for (int i = 1; i < words.length; i++) {
@@ -53,7 +59,7 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
         policy = numbers.containsKey("lost")
                 ? new Policy(Policy.DEFAULT.stoppedTaskRetentionMillis(), 5_000, numbers.get("lost") * 1_000L, false)
                 : Policy.DEFAULT;
-        shape = runs.equals(AUTOSCALING)
+        shape = runs.equals(AUTOSCALING) || runs.equals(VOLUMES)
                 ? null
                 : new Plan.Shape(
                         kinds.isEmpty() ? Scenario.valueOf(words[0]) : Scenario.ZONE_LOSS,
@@ -66,6 +72,10 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
 
     @Override
     public Map.Entry<Duration, String> apply(long seed) {
+        if (runs.equals(VOLUMES)) {
+            return Map.entry(
+                    SharedVolumeSimulation.LENGTH, describe(catchThrowable(new SharedVolumeSimulation(seed)::run)));
+        }
         if (shape == null) {
             return Map.entry(ScalingSimulation.LENGTH, describe(catchThrowable(new ScalingSimulation(seed)::run)));
         }

@@ -11,20 +11,28 @@ import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.network.WireGuardIdentity;
 import io.gantry.worker.runtime.Executables;
+import io.gantry.worker.volume.CephChecks;
+import io.gantry.worker.volume.CephSettings;
 import io.gantry.worker.volume.Cryptsetup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of a worker's machine that need no other machine's help. They block.
  *
  * @param directories where the worker writes, its data directory first
  * @param nodes the worker's endpoints; empty if it has not joined
+ * @param ceph null if the worker has no pool
  */
 public record HostChecks(
-        NetworkSettings.Mode awsvpc, ContainerEngineUse engine, List<Path> directories, List<URI> nodes) {
+        NetworkSettings.Mode awsvpc,
+        ContainerEngineUse engine,
+        List<Path> directories,
+        List<URI> nodes,
+        @Nullable CephSettings ceph) {
 
     /** Whether the worker needs Docker or Podman. */
     public enum ContainerEngineUse {
@@ -69,6 +77,9 @@ public record HostChecks(
                     "run Gantry as root"));
         }
         findings.addAll(new ToolChecks(Executables::find).run(severity));
+        if (ceph != null) {
+            findings.addAll(CephChecks.run(ceph));
+        }
         if (!registries().isEmpty()) {
             try (var checks = new ContainerEngineChecks()) {
                 registries().forEach(node -> findings.addAll(checks.trust(node)));

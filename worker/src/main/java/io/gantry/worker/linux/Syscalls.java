@@ -32,6 +32,9 @@ public final class Syscalls {
     private static final int O_CLOEXEC = 0x8_0000;
     private static final int O_PATH = 0x20_0000;
     private static final int O_WRONLY = 1;
+    private static final int ENXIO = 6;
+    private static final int SEEK_DATA = 3;
+    private static final int SEEK_HOLE = 4;
     private static final int FALLOC_FL_KEEP_SIZE = 1;
     private static final long MS_BIND = 0x1000;
     private static final int MNT_DETACH = 2;
@@ -46,6 +49,10 @@ public final class Syscalls {
     private static final MethodHandle UMOUNT = function("umount2", ADDRESS, JAVA_INT);
     private static final MethodHandle STATVFS = function("statvfs", ADDRESS, ADDRESS);
     private static final MethodHandle FALLOCATE = function("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+    private static final MethodHandle LSEEK = LINKER.downcallHandle(
+            LINKER.defaultLookup().findOrThrow("lseek"),
+            FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT),
+            Linker.Option.captureCallState("errno"));
     private static final MethodHandle GETEUID = function("geteuid");
     private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT);
     private static final MethodHandle BIND = function("bind", JAVA_INT, ADDRESS, JAVA_INT);
@@ -94,6 +101,29 @@ public final class Syscalls {
         int descriptor = call(OPEN, file.toString(), O_WRONLY | O_CLOEXEC);
         try {
             call(FALLOCATE, descriptor, FALLOC_FL_KEEP_SIZE, offset, bytes);
+        } finally {
+            close(descriptor);
+        }
+    }
+
+    /** A range of a file, without its end. */
+    public record Extent(long start, long end) {}
+
+    /** The parts of a sparse file that are not holes. */
+    public static List<Extent> dataExtents(Path file) throws ErrnoException {
+        var extents = new ArrayList<Extent>();
+        int descriptor = call(OPEN, file.toString(), O_CLOEXEC);
+        try {
+            for (long end = 0; ; ) {
+                long start = callLong(LSEEK, descriptor, end, SEEK_DATA);
+                end = callLong(LSEEK, descriptor, start, SEEK_HOLE);
+                extents.add(new Extent(start, end));
+            }
+        } catch (ErrnoException failure) {
+            if (failure.errno != ENXIO) {
+                throw failure;
+            }
+            return extents;
         } finally {
             close(descriptor);
         }
@@ -160,6 +190,10 @@ public final class Syscalls {
     }
 
     private static int call(MethodHandle function, Object... arguments) throws ErrnoException {
+        return (int) callLong(function, arguments);
+    }
+
+    private static long callLong(MethodHandle function, Object... arguments) throws ErrnoException {
         try (Arena arena = Arena.ofConfined()) {
             StructLayout layout = Linker.Option.captureStateLayout();
             MemorySegment state = arena.allocate(layout);
@@ -167,7 +201,7 @@ public final class Syscalls {
             for (Object argument : arguments) {
                 all.add(argument instanceof String text ? arena.allocateFrom(text) : argument);
             }
-            int result = (int) invoke(function, all);
+            long result = ((Number) invoke(function, all)).longValue();
             if (result < 0) {
                 throw new ErrnoException(
                         state.get(JAVA_INT, layout.byteOffset(MemoryLayout.PathElement.groupElement("errno"))));

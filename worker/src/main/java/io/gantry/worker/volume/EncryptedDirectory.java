@@ -14,16 +14,22 @@ import org.jspecify.annotations.Nullable;
  * worker.
  *
  * @param home the volume's directory
+ * @param disk holds the ciphertext
  */
-record EncryptedDirectory(Path home, BlockEncryption encryption) {
+record EncryptedDirectory(Path home, Disk disk, BlockEncryption encryption) {
+
+    /** Empty for a volume in Ceph. */
+    static final String FILE = "encrypted.img";
+
     /** For the header, the log, and what XFS preallocates. */
     private static final long OVERHEAD_BYTES = 1L << 30;
 
     private static final int MAX_UNMOUNT_ATTEMPTS = 25;
     private static final Duration UNMOUNT_DELAY = Duration.ofMillis(200);
 
-    private Path file() {
-        return home.resolve("encrypted.img");
+    /** One on the worker's disk. */
+    EncryptedDirectory(Path home, BlockEncryption encryption) {
+        this(home, new Disk.Local(home.resolve(FILE)), encryption);
     }
 
     /** Where its files are while it is unlocked. */
@@ -32,7 +38,7 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
     }
 
     boolean exists() {
-        return Files.exists(file());
+        return Files.exists(home.resolve(FILE));
     }
 
     boolean isUnlocked() throws IOException {
@@ -41,22 +47,31 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
 
     /** Creates it with room for files of this size, and unlocks it. */
     void create(VolumePassphrase passphrase, long bytes) throws IOException, InterruptedException {
-        VolumeStore.extend(file(), fileBytes(bytes));
-        encryption.format(file(), passphrase);
+        disk.extend(fileBytes(bytes));
+        encryption.format(disk.open(), passphrase);
         // The log is written in full, so it has the least size.
-        FileSystems.createXfs(encryption.open(file(), passphrase), "-K", "-m", "reflink=1", "-l", "size=64m");
+        FileSystems.createXfs(encryption.open(disk.open(), passphrase), "-K", "-m", "reflink=1", "-l", "size=64m");
         unlock(passphrase);
     }
 
     /** Mounts it unless it is mounted. */
     void unlock(@Nullable VolumePassphrase passphrase) throws IOException, InterruptedException {
+        Path file = disk.open();
         if (!isUnlocked()) {
-            Path device = encryption.open(file(), require(passphrase));
+            Path device = encryption.open(file, require(passphrase));
             try {
                 Files.createDirectories(root());
-                Programs.run("mount", "-t", "xfs", "-o", "nodev,nosuid,noatime,discard", device, root());
+                Programs.run(
+                        "mount",
+                        "-t",
+                        "xfs",
+                        "-o",
+                        "nodev,nosuid,noatime,discard,nouuid"
+                                + (disk instanceof Disk.Local ? "" : LoopMounts.NEEDS_NETWORK),
+                        device,
+                        root());
             } catch (IOException failure) {
-                encryption.close(file());
+                encryption.close(file);
                 throw failure;
             }
         }
@@ -66,8 +81,8 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
     void reserve(@Nullable VolumePassphrase passphrase, long bytes) throws IOException, InterruptedException {
         unlock(passphrase);
         if (root().toFile().getTotalSpace() < fileBytes(bytes) - OVERHEAD_BYTES / 2) {
-            VolumeStore.extend(file(), fileBytes(bytes));
-            encryption.resize(file(), require(passphrase));
+            disk.extend(fileBytes(bytes));
+            encryption.resize(disk.open(), require(passphrase));
             Programs.run("xfs_growfs", "-d", root());
         }
     }
@@ -87,7 +102,10 @@ record EncryptedDirectory(Path home, BlockEncryption encryption) {
         }
         // This also removes the copies of the mount in other mount namespaces.
         Files.deleteIfExists(root());
-        encryption.close(file());
+        Path file = disk.lastOpened();
+        if (file != null) {
+            encryption.close(file);
+        }
     }
 
     /** In whole MiB. XFS keeps up to a few percent for its own trees. */

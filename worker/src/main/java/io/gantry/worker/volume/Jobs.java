@@ -45,8 +45,12 @@ final class Jobs {
         operations = new Operations<>(onChange);
     }
 
-    /** Starts and cancels jobs; returns their statuses in the same order. */
-    List<JobStatus> reconcile(List<VolumeJob> jobs) throws IOException, InterruptedException {
+    /**
+     * Starts and cancels jobs; returns their statuses in the same order.
+     *
+     * @param unprobed the volumes whose jobs cannot start yet
+     */
+    List<JobStatus> reconcile(List<VolumeJob> jobs, Set<VolumeKey> unprobed) throws IOException, InterruptedException {
         Set<String> listed = jobs.stream().map(VolumeJob::id).collect(Collectors.toSet());
         operations.cancel(id -> !listed.contains(id));
         List<JobStatus> statuses = new ArrayList<>();
@@ -58,7 +62,7 @@ final class Jobs {
             statuses.add(status);
             if (status.state() == State.RUNNING) {
                 unfinished.add(job.id());
-                if (!running && !awaitsTask(job)) {
+                if (!running && !awaitsTask(job) && !unprobed.contains(job.volume())) {
                     operations.start(job.id(), () -> run(job));
                 }
             }
@@ -101,6 +105,7 @@ final class Jobs {
         if (job.kind() == VolumeJob.Kind.SNAPSHOT_VOLUME) {
             VolumeKey volume = require(job.volume(), "volume");
             store.locked(volume, () -> store.copy(volume, job.id(), job.passphrase()));
+            store.export(volume, job.id());
         }
         slots.acquire();
         try {

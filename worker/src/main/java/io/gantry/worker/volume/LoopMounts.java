@@ -2,11 +2,17 @@ package io.gantry.worker.volume;
 
 import io.gantry.worker.runtime.Executables;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** File systems in image files: formats, mounts, resizes and copies them. */
@@ -37,6 +43,20 @@ final class LoopMounts {
             # This fails if something else has thawed it, and the copy is then not consistent.
             fsfreeze --unfreeze "$1" && exit "$status"
             """.formatted(NO_SPACE);
+
+    /** Like {@link #COPY}. Arguments: mount point, seconds, a command. */
+    private static final String WHILE_FROZEN = """
+            trap '' HUP INT TERM PIPE
+            point=$1 && shift
+            sync -f "$point"
+            fsfreeze --freeze "$point" || exit
+            timeout -s KILL "$@"
+            status=$?
+            fsfreeze --unfreeze "$point" && exit "$status"
+            """;
+
+    /** With this option, systemd unmounts a file system before it stops the network. */
+    static final String NEEDS_NETWORK = ",_netdev";
 
     private LoopMounts() {}
 
@@ -87,14 +107,53 @@ final class LoopMounts {
     }
 
     static boolean isMounted(Path point) throws IOException {
-        return Files.isDirectory(point)
-                && !Files.getAttribute(point, "unix:dev")
-                        .equals(Files.getAttribute(point.resolveSibling("."), "unix:dev"));
+        try {
+            return !Files.getAttribute(point, "unix:dev")
+                    .equals(Files.getAttribute(point.resolveSibling("."), "unix:dev"));
+        } catch (NoSuchFileException absent) {
+            return false;
+        } catch (FileSystemException failure) {
+            // A file system that has lost its disk answers with errors.
+            return Files.isDirectory(point.resolveSibling("."));
+        }
+    }
+
+    private static boolean isBlockDevice(Path image) {
+        return image.startsWith("/dev") && !Files.isRegularFile(image);
     }
 
     /** The loop device of an image; empty if it has none. */
     static String device(Path image) throws IOException, InterruptedException {
-        return Programs.run("losetup", "--noheadings", "--output", "NAME", "--associated", image);
+        return mayHang()
+                ? devicesBelow(image).stream().findFirst().orElse("")
+                : Programs.run("losetup", "--noheadings", "--output", "NAME", "--associated", image);
+    }
+
+    /** Whether a loop device is on rbd-fuse. Programs that query all loop devices then hang while Ceph is away. */
+    private static boolean mayHang() throws IOException {
+        return backingFiles().values().stream().anyMatch(file -> file.matches(".*/images/([^/]+)/fuse/\\1"));
+    }
+
+    /** The loop devices of a file, or of the files in a directory. This queries no device. */
+    static List<String> devicesBelow(Path path) throws IOException {
+        String prefix = path.resolveSibling(".").toRealPath().resolve(path.getFileName()) + "/";
+        return backingFiles().entrySet().stream()
+                .filter(each -> (each.getValue() + '/').startsWith(prefix))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static Map<String, String> backingFiles() throws IOException {
+        var files = new TreeMap<String, String>();
+        for (Path device : VolumeStore.list(Path.of("/sys/block"))) {
+            try {
+                byte[] name = Files.readAllBytes(device.resolve("loop/backing_file"));
+                files.put("/dev/" + device.getFileName(), new String(name, StandardCharsets.UTF_8).strip());
+            } catch (IOException notAttached) {
+                // It is another kind of device, or has just been detached.
+            }
+        }
+        return files;
     }
 
     /** Mounts the image unless it is mounted. An image never gets a second loop device. */
@@ -103,9 +162,34 @@ final class LoopMounts {
             String type = type(image);
             Files.createDirectories(point);
             // Volumes from one snapshot have the same UUID, which XFS would reject.
-            String options = "loop,nodev,discard" + (type.equals("xfs") ? ",nouuid" : "");
-            Programs.run("mount", "-t", type, "-o", options, image, point);
+            String options = "nodev,discard" + (type.equals("xfs") ? ",nouuid" : "");
+            if (isBlockDevice(image) || CephDisk.isIn(image.resolveSibling("..").normalize())) {
+                options += NEEDS_NETWORK;
+            }
+            if (isBlockDevice(image)) {
+                Programs.run("mount", "-t", type, "-o", options, image, point);
+            } else if (mayHang() && device(image).isEmpty()) {
+
+                String device = Programs.run("losetup", "--find", "--show", image);
+                try {
+                    Programs.run("mount", "-t", type, "-o", options, device, point);
+                } finally {
+                    detachWhenUnused(device);
+                }
+            } else {
+                Programs.run("mount", "-t", type, "-o", "loop," + options, image, point);
+            }
         }
+    }
+
+    /** Also runs for an operation that has been cancelled. */
+    private static void detachWhenUnused(String device) throws IOException {
+        Programs.command("losetup", "--detach", device)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .onExit()
+                .join();
     }
 
     /** The kernel detaches the loop device with the last mount. */
@@ -126,6 +210,24 @@ final class LoopMounts {
         }
     }
 
+    /** Runs a command that takes a snapshot, while nothing can write to a file system that may be mounted. */
+    static void whileFrozen(Path point, Duration limit, List<String> command) throws IOException, InterruptedException {
+        var arguments = new ArrayList<Object>(List.of("--wait"));
+        if (isMounted(point)) {
+            arguments.addAll(List.of(
+                    "flock", lock(point), "sh", "-c", WHILE_FROZEN, "snapshot", point, limit.toMillis() / 1000.0));
+        }
+        arguments.addAll(command);
+        Programs.Result result = Programs.pipe(Programs.command("setsid", arguments.toArray()));
+        if (result.status() != 0) {
+            thaw(point);
+            throw new VolumeException(
+                    result.status() == TIMED_OUT
+                            ? "the snapshot was not taken within the worker's volume-freeze-limit"
+                            : "the snapshot was not taken: " + result.errors().strip());
+        }
+    }
+
     /** Held while the file system is frozen; outside it, where no task can lock it. */
     private static Path lock(Path point) {
         return point.resolveSibling(point.getFileName() + ".lock");
@@ -139,8 +241,10 @@ final class LoopMounts {
         boolean xfs = type(image).equals("xfs");
         boolean inUse = isMounted(point) || !device(image).isEmpty();
         mount(image, point);
-        String device = device(image);
-        Programs.run("losetup", "--set-capacity", device);
+        String device = isBlockDevice(image) ? image.toString() : device(image);
+        if (!isBlockDevice(image)) {
+            Programs.run("losetup", "--set-capacity", device);
+        }
         if (xfs) {
             Programs.run("xfs_growfs", "-d", point);
         } else if (inUse) {
@@ -169,7 +273,7 @@ final class LoopMounts {
      */
     static boolean copy(Path image, Path point, Path copy, boolean fits, Duration freezeLimit)
             throws IOException, InterruptedException {
-        if (device(image).isEmpty()) {
+        if (!isMounted(point) && device(image).isEmpty()) {
             if (fits) {
                 Programs.run("cp", "--reflink=auto", image, copy);
                 return true;

@@ -29,25 +29,18 @@ final class Programs {
     private static final Duration ABORT_GRACE = Duration.ofSeconds(5);
 
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
-    private static final Map<String, String> PACKAGES = Map.of(
-            "mkfs.ext3",
-            "e2fsprogs",
-            "mkfs.ext4",
-            "e2fsprogs",
-            "resize2fs",
-            "e2fsprogs",
-            "e2fsck",
-            "e2fsprogs",
-            "mkfs.xfs",
-            "xfsprogs",
-            "xfs_growfs",
-            "xfsprogs",
-            "cryptsetup",
-            "cryptsetup-bin",
-            "restic",
-            "restic",
-            "tar",
-            "tar");
+    private static final Map<String, String> PACKAGES = Map.ofEntries(
+            Map.entry("mkfs.ext3", "e2fsprogs"),
+            Map.entry("mkfs.ext4", "e2fsprogs"),
+            Map.entry("resize2fs", "e2fsprogs"),
+            Map.entry("e2fsck", "e2fsprogs"),
+            Map.entry("mkfs.xfs", "xfsprogs"),
+            Map.entry("xfs_growfs", "xfsprogs"),
+            Map.entry("cryptsetup", "cryptsetup-bin"),
+            Map.entry("restic", "restic"),
+            Map.entry("tar", "tar"),
+            Map.entry("rbd", "ceph-common"),
+            Map.entry("ceph", "ceph-common"));
 
     private Programs() {}
 
@@ -81,7 +74,7 @@ final class Programs {
     /** The same with an input that fits into a pipe. */
     static String runWithInput(String input, String program, Object... arguments)
             throws IOException, InterruptedException {
-        Result result = pipe(input, _ -> false, command(program, arguments));
+        Result result = feed(out -> out.write(input.getBytes(UTF_8)), command(program, arguments));
         if (result.status() != 0) {
             throw new VolumeException(program + " failed: " + result.errors().strip());
         }
@@ -95,17 +88,27 @@ final class Programs {
 
     /** The same, but a program is stopped once it prints an error line that {@code aborts}. */
     static Result pipe(Predicate<String> aborts, ProcessBuilder... commands) throws IOException, InterruptedException {
-        return pipe("", aborts, commands);
+        return pipe(_ -> {}, aborts, commands);
     }
 
-    private static Result pipe(String input, Predicate<String> aborts, ProcessBuilder... commands)
+    /** Writes a program's standard input. */
+    interface Input {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    static Result feed(Input input, ProcessBuilder command) throws IOException, InterruptedException {
+        return pipe(input, _ -> false, command);
+    }
+
+    private static Result pipe(Input input, Predicate<String> aborts, ProcessBuilder... commands)
             throws IOException, InterruptedException {
         List<Process> processes = ProcessBuilder.startPipeline(List.of(commands));
         try {
-            write(processes.getFirst(), input);
+
             CompletableFuture<String> output = read(processes.getLast().getInputStream());
             List<CompletableFuture<String>> errors = new ArrayList<>();
             processes.forEach(process -> errors.add(readErrors(process, aborts)));
+            write(processes.getFirst(), input);
             int status = 0;
             for (Process process : processes) {
                 if (!await(process, processes)) {
@@ -122,9 +125,9 @@ final class Programs {
         }
     }
 
-    private static void write(Process process, String input) throws IOException {
+    private static void write(Process process, Input input) throws IOException {
         try (OutputStream stream = process.getOutputStream()) {
-            stream.write(input.getBytes(UTF_8));
+            input.writeTo(stream);
         } catch (IOException unread) {
             // The status and the errors of a program that has ended say more.
             if (process.onExit()

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the next step of each volume in the background. */
@@ -31,7 +32,9 @@ final class VolumeReconciler {
     }
 
     /** Returns the statuses of the listed volumes and of all others on the disk. */
-    List<VolumeStatus> reconcile(List<DesiredVolume> listed, Set<VolumeKey> snapshotting) throws IOException {
+    List<VolumeStatus> reconcile(
+            List<DesiredVolume> listed, Set<VolumeKey> snapshotting, Function<VolumeKey, @Nullable String> cephProblem)
+            throws IOException {
         Map<VolumeKey, @Nullable DesiredVolume> all = new LinkedHashMap<>();
         store.keys().forEach(key -> all.put(key, null));
         listed.forEach(volume -> all.put(volume.key(), volume));
@@ -43,7 +46,7 @@ final class VolumeReconciler {
             boolean creating = operations.isRunning(new Work(key, Step.CREATE));
             LocalVolume volume = observe(key, entry.getValue(), creating, snapshotting.contains(key));
             var work = new Work(key, volume.next());
-            VolumeStatus status = volume.status(operations.failure(work));
+            VolumeStatus status = volume.status(operations.failure(work), cephProblem.apply(key));
             if (!creating || volume.is(Intent.CREATE)) {
                 statuses.add(status);
             }
@@ -67,7 +70,9 @@ final class VolumeReconciler {
                 store.hasMountPoint(key),
                 store.isUnlocked(key),
                 attachments.holder(key),
-                snapshotting);
+                snapshotting,
+                store.isShared(key),
+                !creating && desired != null && store.needsProbe(desired));
     }
 
     private void execute(LocalVolume planned) throws IOException, InterruptedException {
@@ -82,6 +87,10 @@ final class VolumeReconciler {
             store.unmount(key);
         } else if (step == Step.LOCK) {
             store.lock(key);
+        } else if (step == Step.PROBE && desired != null) {
+            store.probe(desired);
+        } else if (step == Step.FORGET) {
+            store.forget(key);
         } else if (step == Step.DELETE) {
             store.delete(key);
         } else if (step == Step.GROW && desired != null) {

@@ -1,5 +1,6 @@
 package io.gantry.worker.volume;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
@@ -8,6 +9,7 @@ import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumePassphrase;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,15 +18,20 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The volumes in a worker's directory. A volume is built in {@code tmp} and renamed into {@code images}, so it is
- * complete or absent. Change a volume only within {@link #locked}.
+ * complete or absent. The directory of a volume in Ceph holds only what the worker knows of it. Change a volume only
+ * within {@link #locked}.
  */
 public final class VolumeStore {
     /** The name of every volume's image, on disk and in snapshots. */
@@ -48,6 +55,11 @@ public final class VolumeStore {
     private final Path images;
     private final Path mounts;
     private final Path temporary;
+    private final @Nullable Ceph ceph;
+
+    /** The listed volumes of which Ceph has said that it has no image, with the epoch in which it did. */
+    private final Map<VolumeKey, Long> absent = new ConcurrentHashMap<>();
+
     private final KeyedLocks<VolumeKey> locks = new KeyedLocks<>();
 
     /** The size of the copies in progress, which must fit on the disk together. */
@@ -56,6 +68,11 @@ public final class VolumeStore {
     VolumeStore(VolumeSettings settings, BlockEncryption encryption) {
         this.encryption = encryption;
         this.settings = settings;
+        try {
+            ceph = settings.ceph() == null ? null : Ceph.of(settings.ceph());
+        } catch (IOException invalid) {
+            throw new UncheckedIOException(invalid.getMessage(), invalid);
+        }
         images = settings.directory().resolve("images");
         mounts = settings.directory().resolve("mounts");
         temporary = settings.directory().resolve("tmp");
@@ -84,12 +101,17 @@ public final class VolumeStore {
 
     private static void lockAll(Path parent, BlockEncryption encryption) throws IOException, InterruptedException {
         for (Path home : list(parent)) {
-            new EncryptedDirectory(home, encryption).lock();
+            new EncryptedDirectory(home, disk(home, null), encryption).lock();
+            if (CephDisk.isIn(home)) {
+                new CephDisk(null, home).close();
+            }
         }
     }
 
     private static List<Path> mountPoints(Path mounts) throws IOException {
-        return list(mounts).stream().filter(Files::isDirectory).toList();
+        return list(mounts).stream()
+                .filter(path -> !path.toString().endsWith(".lock"))
+                .toList();
     }
 
     /** Thaws all volumes, and removes what an earlier worker process left incomplete. */
@@ -97,7 +119,8 @@ public final class VolumeStore {
         for (Path point : mountPoints(mounts)) {
             if (key(point) == null) {
                 LoopMounts.unmount(point);
-            } else {
+            } else if (!CephDisk.isIn(images.resolve(
+                    point.getFileName()))) { // Ceph may be away, so CephMonitor thaws its volumes in the background.
                 LoopMounts.thaw(point);
             }
         }
@@ -146,21 +169,117 @@ public final class VolumeStore {
     }
 
     private EncryptedDirectory encrypted(VolumeKey key) throws VolumeException {
-        return new EncryptedDirectory(home(key), encryption);
+        return new EncryptedDirectory(home(key), disk(home(key), ceph), encryption);
     }
 
-    private Path image(VolumeKey key) throws VolumeException {
-        return (encrypted(key).exists() ? encrypted(key).root() : home(key)).resolve(IMAGE);
+    private static Disk disk(Path home, @Nullable Ceph ceph) {
+        Path encrypted = home.resolve(EncryptedDirectory.FILE);
+        return CephDisk.isIn(home)
+                ? new CephDisk(ceph, home)
+                : new Disk.Local(Files.exists(encrypted) ? encrypted : home.resolve(IMAGE));
+    }
+
+    CephDisk cephDisk(VolumeKey key) throws VolumeException {
+        return new CephDisk(ceph, home(key));
+    }
+
+    private CephImages cephImages(VolumeKey key) throws VolumeException {
+        return new CephImages(cephDisk(key).ceph());
+    }
+
+    @Nullable String cephPool() {
+        return ceph == null ? null : ceph.id();
+    }
+
+    /** Whether the worker knows a volume to be in Ceph. */
+    boolean isShared(VolumeKey key) throws VolumeException {
+        return isValid(key) && CephDisk.isIn(home(key));
+    }
+
+    /** Whether Ceph must be asked if a volume exists. */
+    boolean needsProbe(DesiredVolume volume) throws VolumeException {
+        return volume.shared() != null
+                && !isShared(volume.key())
+                && !Long.valueOf(volume.shared().epoch()).equals(absent.get(volume.key()));
+    }
+
+    /**
+     * Records the epochs of the listed volumes in Ceph, so that a task can mount its volume after a reboot without a
+     * control plane.
+     */
+    void adopt(List<DesiredVolume> listed) throws IOException {
+        absent.keySet().retainAll(listed.stream().map(DesiredVolume::key).collect(Collectors.toSet()));
+        for (DesiredVolume volume : listed) {
+            if (volume.shared() != null && isShared(volume.key())) {
+                cephDisk(volume.key()).raiseEpoch(volume.shared().epoch());
+            }
+        }
+    }
+
+    /** Asks Ceph for a volume, and gives it a directory if it exists. */
+    void probe(DesiredVolume volume) throws IOException, InterruptedException {
+        VolumeKey key = volume.key();
+        DesiredVolume.Shared shared = Check.present(volume.shared(), key);
+        if (ceph == null || !ceph.id().equals(shared.pool())) {
+            throw new VolumeException(
+                    VolumeException.Retry.ALWAYS,
+                    "the volume is in the Ceph pool " + shared.pool() + ", which the worker's settings do not name");
+        }
+        Map<String, String> metadata = ceph.metadata(name(key));
+        if (metadata == null) {
+            if (volume.intent() == DesiredVolume.Intent.DELETE) {
+                cephImages(key).delete(name(key));
+            }
+            absent.put(key, shared.epoch());
+            return;
+        }
+        String size = metadata.getOrDefault(CephImages.SIZE, "");
+        if (!size.matches("[0-9]{1,18}")) {
+            throw new VolumeException(
+                    VolumeException.Retry.ALWAYS,
+                    "the image " + ceph.spec(name(key)) + " lacks its metadata " + CephImages.SIZE);
+        }
+        Path staged = Files.createTempDirectory(directory("tmp"), "ceph-");
+        writeSize(staged.resolve(SIZE), Long.parseLong(size));
+        writeSize(staged.resolve(CephDisk.EPOCH), shared.epoch());
+        if (Boolean.parseBoolean(metadata.get(CephImages.ENCRYPTED))) {
+            Files.createFile(staged.resolve(EncryptedDirectory.FILE));
+        }
+        publish(staged, key);
+        absent.remove(key);
+    }
+
+    private void publish(Path staged, VolumeKey key) throws IOException {
+        DirectoryCheck.syncAll(staged);
+        Files.move(staged, directory("images").resolve(name(key)), StandardCopyOption.ATOMIC_MOVE);
+        DirectoryCheck.sync(images);
+        DirectoryCheck.sync(settings.directory());
+    }
+
+    @Nullable String cephProblem(VolumeKey key) throws IOException, InterruptedException {
+        return cephDisk(key).ceph().problem(name(key));
+    }
+
+    /** Opens a volume in Ceph that is not encrypted. */
+    private Path image(VolumeKey key) throws IOException, InterruptedException {
+        return encrypted(key).exists()
+                ? encrypted(key).root().resolve(IMAGE)
+                : disk(home(key), ceph).open();
     }
 
     boolean isUnlocked(VolumeKey key) throws IOException {
-        return isValid(key) && encrypted(key).isUnlocked();
+        return isShared(key)
+                ? cephDisk(key).hasMapping()
+                : isValid(key) && encrypted(key).isUnlocked();
     }
 
-    /** Unmounts a volume and, if it is encrypted, removes its key from the kernel. */
+    /** Unmounts a volume and, if it is encrypted, removes its key from the kernel. Closes an image in Ceph. */
     void lock(VolumeKey key) throws IOException, InterruptedException {
         unmount(key);
         encrypted(key).lock();
+        if (isShared(key)) {
+            cephDisk(key).close();
+        }
     }
 
     Path mountPoint(VolumeKey key) throws VolumeException {
@@ -173,12 +292,12 @@ public final class VolumeStore {
             if (!isValid(key)) {
                 return null;
             }
-            if (encrypted(key).exists()) {
+            if (encrypted(key).exists() || isShared(key)) {
                 return Long.parseLong(Files.readString(home(key).resolve(SIZE)));
             }
-            long length = Files.size(image(key));
+            long length = Files.size(home(key).resolve(IMAGE));
             try {
-                return Long.parseLong(Files.readString(image(key).resolveSibling(GROWING)));
+                return Long.parseLong(Files.readString(home(key).resolve(GROWING)));
             } catch (NoSuchFileException notGrowing) {
                 return length;
             }
@@ -212,7 +331,7 @@ public final class VolumeStore {
     }
 
     void create(DesiredVolume volume, Restic restic) throws IOException, InterruptedException {
-        Path target = directory("images").resolve(name(volume.key()));
+        String name = name(volume.key());
         requireSpace(volume.source() == null ? 0 : restic.sizeBytes(volume.source()));
         Path staged = Files.createTempDirectory(directory("tmp"), "new-");
         var encrypted = new EncryptedDirectory(staged, encryption);
@@ -240,14 +359,18 @@ public final class VolumeStore {
                 }
             }
             LoopMounts.unmount(point);
+            long size = Files.size(image);
             if (passphrase != null) {
-                writeSize(staged.resolve(SIZE), Files.size(image));
+                writeSize(staged.resolve(SIZE), size);
                 encrypted.lock();
             }
-            DirectoryCheck.syncAll(staged);
-            Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
-            DirectoryCheck.sync(images);
-            DirectoryCheck.sync(settings.directory());
+            if (volume.shared() == null) {
+                publish(staged, volume.key());
+            } else {
+                cephImages(volume.key())
+                        .upload(disk(staged, null).open(), name, volume.shared().epoch(), size, passphrase != null);
+                probe(volume);
+            }
         } finally {
             LoopMounts.unmount(point);
             encrypted.lock();
@@ -294,12 +417,19 @@ public final class VolumeStore {
         boolean isEncrypted = encrypted(key).exists();
         if (isEncrypted) {
             reserve(key, volume.passphrase(), volume.sizeBytes());
+            extend(image(key), volume.sizeBytes());
         } else {
-            writeSize(marker, requireSize(key));
+            if (!isShared(key)) {
+                writeSize(marker, requireSize(key));
+            }
+            disk(home(key), ceph).extend(volume.sizeBytes());
         }
-        extend(image(key), volume.sizeBytes());
+        directory("mounts");
         LoopMounts.resize(image(key), mountPoint(key));
-        if (isEncrypted) {
+        if (isShared(key)) {
+            cephDisk(key).set(CephImages.SIZE, Long.toString(volume.sizeBytes()));
+        }
+        if (isEncrypted || isShared(key)) {
             writeSize(home(key).resolve(SIZE), volume.sizeBytes());
         } else {
             Files.delete(marker);
@@ -317,10 +447,22 @@ public final class VolumeStore {
 
     void mount(VolumeKey key, @Nullable VolumePassphrase passphrase) throws IOException, InterruptedException {
         requireSize(key);
+        closeIfBroken(key);
         if (encrypted(key).exists()) {
             encrypted(key).unlock(passphrase);
         }
         LoopMounts.mount(image(key), directory("mounts").resolve(name(key)));
+    }
+
+    private void closeIfBroken(VolumeKey key) throws IOException, InterruptedException {
+        if (isShared(key) && cephDisk(key).isBroken()) {
+            lock(key);
+        }
+        if (isShared(key) && !cephDisk(key).hasMapping() && cephDisk(key).ceph().metadata(name(key)) == null) {
+            // The next probe reports it as missing.
+            forget(key);
+            throw new VolumeException("the image " + name(key) + " is missing in Ceph");
+        }
     }
 
     void unmount(VolumeKey key) throws IOException, InterruptedException {
@@ -334,11 +476,13 @@ public final class VolumeStore {
                 .resolve(job);
     }
 
-    /** The directories of all copies but those in locked volumes, named after their jobs. */
+    /** The directories of all copies but those in locked volumes and in Ceph, named after their jobs. */
     List<Path> copies() throws IOException {
         var all = new ArrayList<>(list(path(COPIES)));
         for (VolumeKey key : keys()) {
-            all.addAll(list(encrypted(key).root().resolve(COPIES)));
+            if (!isShared(key)) {
+                all.addAll(list(encrypted(key).root().resolve(COPIES)));
+            }
         }
         return all;
     }
@@ -351,6 +495,7 @@ public final class VolumeStore {
             throws IOException, InterruptedException {
         boolean isEncrypted = encrypted(key).exists();
         if (isEncrypted) {
+            closeIfBroken(key);
             encrypted(key).unlock(passphrase);
         }
         Path directory = copyDirectory(key, job);
@@ -358,15 +503,60 @@ public final class VolumeStore {
             return;
         }
         long size = requireSize(key);
-        PrivateDirectory.ensure(directory.resolve("..").normalize());
-        Files.createDirectories(directory);
+        if (isShared(key) && !isEncrypted) {
+            // Opening it fences a writer that was given up.
+            closeIfBroken(key);
+            cephDisk(key).open();
+            cephImages(key).snapshot(name(key), job, mountPoint(key), settings.freezeLimit());
+            return;
+        }
         if (isEncrypted) {
             reserve(key, passphrase, size);
         }
+        writeCopy(directory, partial -> copyImage(key, partial));
+    }
+
+    /** Completes the {@link #copy} of a volume in Ceph. It needs no lock, so a task can start meanwhile. */
+    void export(VolumeKey key, String job) throws IOException, InterruptedException {
+        Path directory = copyDirectory(key, job);
+        if (isShared(key) && !Files.exists(directory.resolve(IMAGE))) {
+            long used = Math.min(requireSize(key), cephImages(key).usedBytes(name(key)));
+            try {
+                requireSpace(copyingBytes.addAndGet(used));
+                writeCopy(directory, partial -> cephImages(key).export(name(key), job, partial));
+            } finally {
+                copyingBytes.addAndGet(-used);
+            }
+            cephImages(key).removeSnapshot(name(key), job);
+        }
+    }
+
+    /** Thaws a volume in Ceph, and removes what ended jobs have left there. */
+    void removeSharedCopies(VolumeKey key, Predicate<String> hasEnded) throws IOException, InterruptedException {
+        LoopMounts.thaw(mountPoint(key));
+        for (Path copy : list(encrypted(key).root().resolve(COPIES))) {
+            if (hasEnded.test(copy.getFileName().toString())) {
+                deleteTree(copy);
+            }
+        }
+        for (String job : cephImages(key).snapshots(name(key))) {
+            if (hasEnded.test(job)) {
+                cephImages(key).removeSnapshot(name(key), job);
+            }
+        }
+    }
+
+    private interface FileWriter {
+        void write(Path file) throws IOException, InterruptedException;
+    }
+
+    private static void writeCopy(Path directory, FileWriter writer) throws IOException, InterruptedException {
+        PrivateDirectory.ensure(directory.resolve("..").normalize());
+        Files.createDirectories(directory);
         Path partial = directory.resolve(IMAGE + ".partial");
         try {
             Files.deleteIfExists(partial);
-            copyImage(key, partial);
+            writer.write(partial);
             DirectoryCheck.syncAll(directory);
             Files.move(partial, directory.resolve(IMAGE), StandardCopyOption.ATOMIC_MOVE);
             DirectoryCheck.sync(directory);
@@ -391,7 +581,19 @@ public final class VolumeStore {
 
     void delete(VolumeKey key) throws IOException, InterruptedException {
         lock(key);
-        deleteTree(home(key));
+        if (isShared(key)) {
+            cephImages(key).delete(name(key));
+            forget(key);
+        } else {
+            deleteTree(home(key));
+        }
+    }
+
+    /** Removes the directory of a volume in Ceph, which holds no data. */
+    void forget(VolumeKey key) throws IOException, InterruptedException {
+        Path removed = Files.createTempDirectory(directory("tmp"), "old-");
+        Files.move(home(key), removed, StandardCopyOption.ATOMIC_MOVE);
+        deleteTree(removed);
     }
 
     /** Does not follow links, enter mounts, or depend on the encoding of names. */

@@ -5,8 +5,8 @@ import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
-import io.gantry.common.volume.VolumePassphrase;
 import io.gantry.common.volume.VolumeStatus;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.efs.SharedDirectory;
@@ -25,11 +25,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,12 +55,21 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
     private final Attachments attachments;
     private final VolumeReconciler volumes;
     private final Jobs jobs;
+    private final CephMonitor ceph;
+
+    /** Why a task waits for the mount of a volume in Ceph. */
+    private final Map<VolumeKey, String> mountFailures = new ConcurrentHashMap<>();
+
     private final Consumer<GantryVolumeStatusMessage> reports;
     private final Semaphore changes = new Semaphore(0);
     private final AtomicBoolean answerDue = new AtomicBoolean();
     private final AtomicBoolean started = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("volumes").unstarted(this::run);
     private volatile @Nullable GantryVolumeMessage desired;
+
+    /** The latest message whose epochs are stored. */
+    private volatile @Nullable GantryVolumeMessage adopted;
+
     private volatile GantryVolumeStatusMessage status = new GantryVolumeStatusMessage(List.of(), List.of(), 0);
     private long reportedNanos;
 
@@ -93,6 +104,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         attachments = new Attachments(tasks);
         var restic = new Restic(endpoints, caFile, store);
         volumes = new VolumeReconciler(store, restic, attachments, changes::release);
+        ceph = new CephMonitor(store);
         jobs = new Jobs(store, attachments, restic, shared, changes::release);
         if (Files.exists(settings.directory())) {
             start();
@@ -112,6 +124,11 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             names.add(GantryVolumeMessage.BACKUP_CAPABILITY);
         }
         return names;
+    }
+
+    /** Identifies the Ceph cluster and pool of new volumes; null without one. */
+    public @Nullable String cephPool() {
+        return store.cephPool();
     }
 
     /** Takes the desired state; returns at once. */
@@ -159,7 +176,9 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         boolean answer = answerDue.getAndSet(false);
         GantryVolumeMessage latest = desired;
         GantryVolumeMessage message = latest == null ? NOTHING : latest;
-        List<JobStatus> results = latest == null ? List.of() : jobs.reconcile(message.jobs());
+        store.adopt(message.volumes());
+        adopted = latest;
+        List<JobStatus> results = latest == null ? List.of() : reconcileJobs(latest);
         Set<VolumeKey> snapshotting = new HashSet<>();
         for (int i = 0; i < results.size(); i++) {
             VolumeKey volume = message.jobs().get(i).volume();
@@ -167,7 +186,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
                 snapshotting.add(volume);
             }
         }
-        List<VolumeStatus> present = volumes.reconcile(message.volumes(), snapshotting);
+        List<VolumeStatus> present = volumes.reconcile(message.volumes(), snapshotting, this::problemOf);
         boolean changed = !present.equals(status.volumes()) || !results.equals(status.jobs());
         status = new GantryVolumeStatusMessage(present, results, store.freeBytes());
         if (latest != null && (answer || changed || System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos())) {
@@ -175,6 +194,31 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             reports.accept(status);
         }
         return present.isEmpty() && results.isEmpty();
+    }
+
+    private @Nullable String problemOf(VolumeKey key) {
+        String failure = mountFailures.get(key);
+        return failure != null ? failure : ceph.problem();
+    }
+
+    private List<JobStatus> reconcileJobs(GantryVolumeMessage message) throws IOException, InterruptedException {
+        var unprobed = new HashSet<VolumeKey>();
+        var mounted = new HashSet<VolumeKey>();
+        VolumeKey held = null;
+        for (DesiredVolume volume : message.volumes()) {
+            VolumeKey key = volume.key();
+            if (store.needsProbe(volume)) {
+                unprobed.add(key);
+            } else if (store.isShared(key)) {
+                held = attachments.holder(key) == null ? held : key;
+                if (store.hasMountPoint(key)) {
+                    mounted.add(key);
+                }
+            }
+        }
+        ceph.reconcile(mounted, held, message.jobs().stream().map(VolumeJob::id).collect(Collectors.toSet()));
+        ceph.abortFenced(message.volumes());
+        return jobs.reconcile(message.jobs(), unprobed);
     }
 
     @Override
@@ -188,7 +232,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             long began = System.nanoTime();
             while (!areAvailable(keys, Duration.ofNanos(System.nanoTime() - began))
                     || !attachments.attach(taskArn, keys.values())
-                    || !mountAll(keys.values(), Duration.ofNanos(System.nanoTime() - began))) {
+                    || !mountAll(taskArn, keys.values(), Duration.ofNanos(System.nanoTime() - began))) {
                 Thread.sleep(MOUNT_POLL);
                 if (attachments.volumesOf(taskArn).isEmpty()) {
                     throw new VolumeException("the task has stopped");
@@ -202,34 +246,44 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             throw new NamedFailureException(
                     "ResourceInitializationError", "failed to mount an EBS volume: " + failure.getMessage(), failure);
         } finally {
+            keys.values().forEach(mountFailures::remove);
             changes.release();
         }
     }
 
-    /** False while a volume waits for its passphrase, as after a reboot until a node answers. */
-    private boolean mountAll(Collection<VolumeKey> keys, Duration waited) throws IOException, InterruptedException {
-        GantryVolumeMessage latest = desired;
-        try {
-            for (VolumeKey key : keys) {
-                VolumePassphrase passphrase = passphraseOf(key, latest == null ? NOTHING : latest);
-                store.locked(key, () -> store.mount(key, passphrase));
-            }
-            return true;
-        } catch (VolumeException failure) {
-            if (failure.retry() == VolumeException.Retry.ALWAYS
-                    && (latest == null || waited.compareTo(MAX_UNLISTED_TIME) < 0)) {
+    /** False while a volume waits for Ceph, or for its passphrase, as after a reboot until a node answers. */
+    private boolean mountAll(String taskArn, Collection<VolumeKey> keys, Duration waited)
+            throws IOException, InterruptedException {
+        GantryVolumeMessage latest = adopted;
+        for (VolumeKey key : keys) {
+            DesiredVolume listed = latest == null
+                    ? null
+                    : latest.volumes().stream()
+                            .filter(each -> each.key().equals(key))
+                            .findFirst()
+                            .orElse(null);
+            boolean granted = listed != null
+                    && listed.shared() != null
+                    && taskArn.endsWith("/" + listed.shared().task());
+            try {
+                if (latest != null && !granted && store.isShared(key)) {
+                    throw new VolumeException(
+                            VolumeException.Retry.ALWAYS, "the control plane has not given the volume to this task");
+                }
+                store.locked(key, () -> store.mount(key, listed == null ? null : listed.passphrase()));
+            } catch (VolumeException failure) {
+                if (failure.retry() != VolumeException.Retry.ALWAYS
+                        || (latest != null && !granted && waited.compareTo(MAX_UNLISTED_TIME) >= 0)) {
+                    throw failure;
+                }
+                if (granted) {
+                    mountFailures.put(key, String.valueOf(failure.getMessage()));
+                    Thread.sleep(INTERVAL);
+                }
                 return false;
             }
-            throw failure;
         }
-    }
-
-    private static @Nullable VolumePassphrase passphraseOf(VolumeKey key, GantryVolumeMessage message) {
-        return message.volumes().stream()
-                .filter(each -> each.key().equals(key))
-                .findFirst()
-                .map(DesiredVolume::passphrase)
-                .orElse(null);
+        return true;
     }
 
     /** False while a volume may still become available; throws if one will not. */
@@ -270,6 +324,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
                 thread.join(INTERVAL.toMillis());
             }
             jobs.stop();
+            ceph.stop();
             volumes.stop();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -2,26 +2,33 @@ package io.gantry.worker.volume;
 
 import io.gantry.common.volume.VolumePassphrase;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Stands in for dm-crypt on kernels without it: verifies passphrases, and encrypts nothing. */
 final class PlainLoopDevices implements BlockEncryption {
-    private final Map<Object, VolumePassphrase> byInode = new ConcurrentHashMap<>();
+    /** As with LUKS, the key is in a header, so it travels with the data. */
+    private static final int HEADER_BYTES = 1 << 20;
 
     @Override
     public void format(Path file, VolumePassphrase passphrase) throws IOException {
-        byInode.put(Files.getAttribute(file, "unix:ino"), passphrase);
+        try (var header = new RandomAccessFile(file.toFile(), "rws")) {
+            header.writeInt(passphrase.text().hashCode());
+        }
     }
 
     @Override
     public Path open(Path file, VolumePassphrase passphrase) throws IOException, InterruptedException {
-        if (!passphrase.equals(byInode.get(Files.getAttribute(file, "unix:ino")))) {
-            throw new VolumeException("No key available with this passphrase.");
+        try (var header = new RandomAccessFile(file.toFile(), "r")) {
+            if (header.readInt() != passphrase.text().hashCode()) {
+                throw new VolumeException("No key available with this passphrase.");
+            }
         }
-        return Path.of(Programs.run("losetup", "--find", "--show", "--nooverlap", file));
+        String device = LoopMounts.device(file);
+        return Path.of(
+                device.isEmpty()
+                        ? Programs.run("losetup", "--find", "--show", "--offset", HEADER_BYTES, file)
+                        : device);
     }
 
     @Override

@@ -37,6 +37,7 @@ final class TestWorker implements AutoCloseable {
 
     final Path data;
     Duration freezeLimit = Duration.ofMinutes(1);
+    CephSettings ceph;
     final BlockEncryption encryption = Cryptsetup.isAvailable() ? new Cryptsetup() : new PlainLoopDevices();
     private final Path shared;
     private final List<URI> endpoints;
@@ -58,13 +59,17 @@ final class TestWorker implements AutoCloseable {
         }
         reports.clear();
         volumes = new Volumes(
-                new VolumeSettings(data.resolve("volumes"), freezeLimit),
+                new VolumeSettings(data.resolve("volumes"), freezeLimit, ceph),
                 new SharedDirectory(shared),
                 endpoints,
                 null,
                 () -> state,
                 reports::add,
                 encryption);
+    }
+
+    String pool() {
+        return volumes.cephPool();
     }
 
     void send(List<DesiredVolume> desired, VolumeJob... jobs) {

@@ -1,5 +1,6 @@
 package io.gantry.control.aws.api;
 
+import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
@@ -89,6 +90,10 @@ public final class TagRules {
                     (key + tag.getValue()).chars().allMatch(c -> c >= ' ' || "\t\r\n".indexOf(c) >= 0),
                     "A tag cannot contain control characters.");
             invalid.unless(!isReserved(key), "Tag keys that begin with 'aws:' are reserved: '" + key + "'.");
+            invalid.unless(
+                    !key.equals(VolumeKey.STORAGE_TAG)
+                            || List.of("local", "ceph").contains(tag.getValue()),
+                    "The tag " + VolumeKey.STORAGE_TAG + " must be local or ceph.");
             if (valid.put(key, tag.getValue()) != null && repeatedKey != null) {
                 throw repeatedKey.apply("Duplicate tag key '" + key + "'.");
             }

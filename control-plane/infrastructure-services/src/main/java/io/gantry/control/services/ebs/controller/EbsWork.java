@@ -27,6 +27,7 @@ import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.EbsVolume.Status;
 import io.gantry.control.services.ebs.core.Garbage;
+import io.gantry.control.services.ebs.core.SharedCopies;
 import io.gantry.control.services.ebs.core.SnapshotData;
 import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.VolumeCopy;
@@ -66,7 +67,14 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 }
             } else if (copy.role() == VolumeCopy.Role.DELETING && scope.home() && !isBackedUp(scope, copy)) {
                 // Home answers for these, as their own region may have no rows left.
-                desired.add(new DesiredVolume(keyOf(copy.key()), Intent.DELETE, 0, "", null));
+                desired.add(new DesiredVolume(
+                        keyOf(copy.key()),
+                        Intent.DELETE,
+                        0,
+                        "",
+                        null,
+                        null,
+                        copy.pool() == null ? null : new DesiredVolume.Shared(copy.pool(), 0, null, 0)));
             }
         }
         return desired;
@@ -89,7 +97,20 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 volume.spec().size() * GIB,
                 Check.present(data.fileSystem(), copy),
                 data.source() == null ? null : located(scope, data.source()),
-                passphrase);
+                passphrase,
+                shared(volume));
+    }
+
+    private static DesiredVolume.@Nullable Shared shared(EbsVolume volume) {
+        EbsVolume.Shared shared = volume.data().shared();
+        EbsVolume.Attachment attachment = volume.use().attachment();
+        return shared == null
+                ? null
+                : new DesiredVolume.Shared(
+                        shared.pool(),
+                        shared.epoch(),
+                        attachment == null ? null : attachment.task().toString(),
+                        volume.use().sinceMillis());
     }
 
     /** Without a {@code volume}, the copy is a former one, which may be encrypted. */
@@ -131,6 +152,10 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 .map(status -> reported(scope, status))
                 .filter(Objects::nonNull)
                 .forEach(commands::add);
+        report.volumes().stream()
+                .map(status -> reportedShared(scope, status))
+                .filter(Objects::nonNull)
+                .forEach(commands::add);
         var ended = new HashMap<String, JobStatus>();
         report.jobs().stream()
                 .filter(job -> job.state() != JobStatus.State.RUNNING)
@@ -170,19 +195,27 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 : null;
     }
 
+    private static @Nullable Command reportedShared(VolumeWork.Scope scope, VolumeStatus status) {
+        var key = new VolumeCopy.Key(
+                scope.worker(), status.key().id(), status.key().generation());
+        EbsVolume volume = current(scope, key);
+        var command = new SharedCopies.Report(
+                key, Objects.requireNonNullElse(status.releasedAtMillis(), 0L), sanitized(status.error()));
+        return volume == null || SharedCopies.reported(volume, command).equals(volume) ? null : command;
+    }
+
+    private static @Nullable String sanitized(@Nullable String error) {
+        return error == null
+                ? null
+                : error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)).replaceAll("\\p{Cntrl}", " ");
+    }
+
     private static boolean succeeded(@Nullable JobStatus job) {
         return job != null && job.state() == JobStatus.State.SUCCEEDED;
     }
 
     private static Command end(JobStatus job) {
-        String error = job.error();
-        return new Snapshots.End(
-                job.id(),
-                succeeded(job) ? job.snapshotId() : null,
-                error == null
-                        ? null
-                        : error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH))
-                                .replaceAll("\\p{Cntrl}", " "));
+        return new Snapshots.End(job.id(), succeeded(job) ? job.snapshotId() : null, sanitized(job.error()));
     }
 
     /** The volume of this region whose current copy it is. */

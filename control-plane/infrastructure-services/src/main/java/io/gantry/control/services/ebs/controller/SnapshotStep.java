@@ -13,6 +13,8 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.SharedCopies;
 import io.gantry.control.services.ebs.core.SnapshotPlan;
 import io.gantry.control.services.ebs.core.VolumeHosts;
 import java.time.Instant;
@@ -37,7 +39,10 @@ public final class SnapshotStep implements RegionLoop.Step {
     }
 
     public static boolean isActive(State state) {
-        return state.get(VOLUMES.table()).size() + state.get(SNAPSHOTS.table()).size() > 0
+        return state.get(VOLUMES.table()).size()
+                                + state.get(SNAPSHOTS.table()).size()
+                                + state.get(EbsState.COPIES).size()
+                        > 0
                 || (state.get(ResticState.REPOSITORIES).size() > 0
                         && repositories(state).findAny().isPresent());
     }
@@ -59,6 +64,9 @@ public final class SnapshotStep implements RegionLoop.Step {
                 .forEach(name -> commands.add(Command.Atomic.of(
                         Stream.concat(plan.garbageDeletions(name), Stream.of(new ResticState.DeleteRepository(name)))
                                 .toList())));
+        if (scope.node().replica().state().isHome(scope.region())) {
+            SharedCopies.deletions(state, hosts).forEach(commands::add);
+        }
         var steps = new ArrayList<CompletableFuture<?>>();
         var missing = new TreeSet<String>();
         // An encrypted volume's passphrase is derived from the secret of its repository.

@@ -26,8 +26,15 @@ public final class Attachments {
      * @param sizeGib at least the volume's size
      * @param fileSystem for a volume that has none yet
      * @param encrypts whether the worker can encrypt a new copy
+     * @param pool the Ceph pool for a new copy; null for the worker's disk
      */
-    public record Target(WorkerId worker, long capacityGib, int sizeGib, String fileSystem, boolean encrypts) {}
+    public record Target(
+            WorkerId worker,
+            long capacityGib,
+            int sizeGib,
+            String fileSystem,
+            boolean encrypts,
+            @Nullable String pool) {}
 
     /** From this feature level on, every node sends workers the passphrases of their volumes. */
     private static final int ENCRYPTION_LEVEL = 3;
@@ -52,10 +59,21 @@ public final class Attachments {
         Check.that(!volume.attached(), row.id());
         boolean keeps =
                 restore == null && volume.copy() != null && volume.data().status() != Status.FAILED;
-        Data data = keeps ? volume.data() : nextGeneration(tx, row, restore, target);
+        Data data = !keeps
+                ? nextGeneration(tx, row, restore, target)
+                : volume.data().shared() == null
+                        ? volume.data()
+                        : SharedCopies.handOver(tx, volume, target.worker(), true);
         VolumeCopy.Key key = data.copies().getLast();
         Check.that(key.worker().equals(target.worker()), key);
-        tx.put(COPIES, new VolumeCopy(key, target.sizeGib(), target.capacityGib(), Role.CURRENT));
+        tx.put(
+                COPIES,
+                new VolumeCopy(
+                        key,
+                        target.sizeGib(),
+                        target.capacityGib(),
+                        Role.CURRENT,
+                        data.shared() == null ? null : data.shared().pool()));
         VOLUMES.put(
                 tx,
                 row.withModel(new EbsVolume(
@@ -88,7 +106,8 @@ public final class Attachments {
                 0,
                 tx.level() >= ENCRYPTION_LEVEL
                         && target.encrypts()
-                        && Boolean.TRUE.equals(volume.spec().encrypted()));
+                        && Boolean.TRUE.equals(volume.spec().encrypted()),
+                target.pool() == null ? null : new EbsVolume.Shared(target.pool(), tx.nowMillis(), false, null));
     }
 
     /** Records that a task runs on a copy, which therefore must never be created again. */

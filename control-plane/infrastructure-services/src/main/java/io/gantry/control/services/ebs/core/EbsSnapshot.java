@@ -31,6 +31,10 @@ public record EbsSnapshot(
         return new EbsSnapshot(spec, fileSystem, copy, data, true);
     }
 
+    EbsSnapshot of(VolumeCopy.Key other) {
+        return new EbsSnapshot(spec, fileSystem, other, data, published);
+    }
+
     /** Ends it: completed unless there is an error. */
     EbsSnapshot ended(@Nullable SnapshotData stored, @Nullable String error, long nowMillis) {
         Snapshot ended = spec.toBuilder()

@@ -67,6 +67,8 @@ public final class EbsState {
                 .command("ebs.deleteVolume", 2, Volumes.Delete.class, Volumes::delete)
                 .command("ebs.reportCopy", 2, Volumes.ReportCopy.class, Volumes::report)
                 .command("ebs.forgetCopy", 2, Volumes.ForgetCopy.class, Volumes::forget)
+                .command("ebs.reassignCopy", VolumeStorage.LEVEL, SharedCopies.Reassign.class, SharedCopies::reassign)
+                .command("ebs.reportShared", VolumeStorage.LEVEL, SharedCopies.Report.class, SharedCopies::report)
                 .command("ebs.startSnapshot", 2, Snapshots.Start.class, Snapshots::start)
                 .command("ebs.endSnapshot", 2, Snapshots.End.class, Snapshots::end)
                 .command("ebs.deleteSnapshot", 2, Snapshots.Delete.class, Snapshots::delete);
@@ -94,7 +96,10 @@ public final class EbsState {
     }
 
     public static long reservedGib(View view, WorkerId worker) {
-        return copiesOn(view, worker).mapToLong(VolumeCopy::sizeGib).sum();
+        return copiesOn(view, worker)
+                .filter(copy -> copy.pool() == null)
+                .mapToLong(VolumeCopy::sizeGib)
+                .sum();
     }
 
     private static <M> Table<String, Present> index(

@@ -2,6 +2,7 @@ package io.gantry.control.services.ebs.core;
 
 import io.gantry.common.model.TaskId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Volume;
 import software.amazon.awssdk.services.ec2.model.VolumeModification;
@@ -33,6 +34,7 @@ public record EbsVolume(
      * @param copies the last is the current one
      * @param sizeGib as the worker last reported it
      * @param encrypted whether the current copy is; the spec says only that this was asked for
+     * @param shared null unless the current copy is in Ceph
      */
     public record Data(
             Status status,
@@ -40,15 +42,44 @@ public record EbsVolume(
             @Nullable SnapshotData source,
             List<VolumeCopy.Key> copies,
             int sizeGib,
-            boolean encrypted) {
+            boolean encrypted,
+            @Nullable Shared shared) {
         public Data {
             copies = List.copyOf(copies);
         }
 
         Data in(Status next, int reportedGib) {
-            return new Data(next, fileSystem, next == Status.READY ? null : source, copies, reportedGib, encrypted);
+            return new Data(
+                    next, fileSystem, next == Status.READY ? null : source, copies, reportedGib, encrypted, shared);
+        }
+
+        /** The same with another worker's key for the current copy. */
+        Data in(VolumeCopy.Key current, Shared next) {
+            return new Data(
+                    status,
+                    fileSystem,
+                    source,
+                    Stream.concat(copies.stream().limit(copies.size() - 1L), Stream.of(current))
+                            .toList(),
+                    sizeGib,
+                    encrypted,
+                    next);
         }
     }
+
+    /**
+     * The state of a copy in Ceph.
+     *
+     * @param epoch rises with each attachment. It follows the time, so that a restored control plane exceeds the epochs
+     *     that it has lost
+     * @param released whether its worker has unmounted it since its last task, and so has written all that task's data
+     * @param problem why its worker cannot use it now
+     */
+    public record Shared(
+            String pool,
+            long epoch,
+            boolean released,
+            @Nullable String problem) {}
 
     /** The one task that may write to the volume. */
     public record Attachment(TaskId task, String instanceId, boolean deleteOnTermination) {}
@@ -81,7 +112,8 @@ public record EbsVolume(
                         from == null ? null : from.data(),
                         List.of(),
                         0,
-                        false),
+                        false,
+                        null),
                 new Use(null, null, 0, 0, null),
                 null);
     }
@@ -89,6 +121,11 @@ public record EbsVolume(
     /** The current copy; null if it was never placed. */
     public VolumeCopy.@Nullable Key copy() {
         return data.copies().isEmpty() ? null : data.copies().getLast();
+    }
+
+    /** Why the worker cannot use a volume in Ceph now; null if nothing is known. */
+    public @Nullable String problem() {
+        return data.shared() == null ? null : data.shared().problem();
     }
 
     public boolean attached() {

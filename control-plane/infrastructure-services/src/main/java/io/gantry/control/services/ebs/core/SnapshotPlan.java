@@ -4,6 +4,9 @@ import static io.gantry.control.services.ebs.core.EbsState.GARBAGE;
 import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
 import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.check.Check;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
@@ -70,7 +73,7 @@ public final class SnapshotPlan {
                 .filter(row -> row.model().pending()
                         && row.model().copy() != null
                         && hosts.isLost(view, row.model().copy().worker()))
-                .forEach(row -> commands.add(new Snapshots.End(row.id(), null, "The worker of the volume is lost.")));
+                .forEach(row -> commands.add(afterLoss(row)));
         finalSnapshots(random).forEach(commands::add);
         List<Resource<Garbage>> garbage = GARBAGE.list(view, "")
                 .filter(row -> !used.contains(row.model().data())
@@ -91,20 +94,37 @@ public final class SnapshotPlan {
         return commands;
     }
 
-    public Stream<Command> finalSnapshots(RandomGenerator random) {
-        return VOLUMES.list(view, "")
-                .filter(row -> needsFinalSnapshot(row.model()))
-                .map(row -> finalSnapshot(row, random));
+    /** Another worker can take the snapshot of a volume in Ceph that has not changed. */
+    private Command afterLoss(Resource<EbsSnapshot> snapshot) {
+        Resource<EbsVolume> row = VOLUMES.find(view, snapshot.model().spec().volumeId());
+        EbsVolume.Shared shared = row == null ? null : row.model().data().shared();
+        VolumeCopy.Key copy = Check.present(snapshot.model().copy(), snapshot.id());
+        var needs = new ArrayList<>(List.of(AcsMessage.GantryVolumeMessage.BACKUP_CAPABILITY));
+        if (row != null && row.model().data().encrypted()) {
+            needs.add(HostGuarantee.VOLUME_ENCRYPTION.capability());
+        }
+        boolean unchanged =
+                row != null && copy.equals(row.model().copy()) && SharedCopies.hasUnchangedData(row.model(), snapshot);
+        return (shared != null && unchanged ? hosts.reaching(view, shared.pool(), needs) : Stream.<WorkerId>empty())
+                .<Command>map(worker -> new SharedCopies.Reassign(copy, worker))
+                .findFirst()
+                .orElse(new Snapshots.End(snapshot.id(), null, "The worker of the volume is lost."));
     }
 
-    /** A volume can leave a draining worker only through a snapshot that has all of its writes. */
-    private boolean needsFinalSnapshot(EbsVolume volume) {
+    public Stream<Command> finalSnapshots(RandomGenerator random) {
+        return VOLUMES.list(view, "").filter(row -> needsFinalSnapshot(row)).map(row -> finalSnapshot(row, random));
+    }
+
+    /** A volume can leave a worker's disk, or Ceph, only through a snapshot that has all of its writes. */
+    private boolean needsFinalSnapshot(Resource<EbsVolume> row) {
+        EbsVolume volume = row.model();
+        boolean local = volume.data().shared() == null;
         VolumeCopy.Key copy = volume.copy();
         if (copy == null
                 || volume.attached()
                 || volume.inError()
-                || !hosts.isDraining(view, copy.worker())
-                || hosts.isLost(view, copy.worker())) {
+                || !(VolumeStorage.isMisplaced(view, row) || (local && hosts.isDraining(view, copy.worker())))
+                || (local && hosts.isLost(view, copy.worker()))) {
             return false;
         }
         Resource<EbsSnapshot> last = Snapshots.finalOf(view, volume);
@@ -118,7 +138,10 @@ public final class SnapshotPlan {
         var start = new Snapshots.Start(
                 "snap-0" + HexFormat.of().toHexDigits(random.nextLong()),
                 volume.id(),
-                "Final snapshot of " + volume.id() + " on a draining container instance",
+                "Final snapshot of " + volume.id()
+                        + (VolumeStorage.isMisplaced(view, volume)
+                                ? " before it moves to other storage"
+                                : " on a draining container instance"),
                 Map.of(FINAL_TAG, "true"));
         Resource<EbsSnapshot> failed = Snapshots.finalOf(view, volume.model());
         return failed == null || !failed.tags().containsKey(FINAL_TAG)

@@ -2,14 +2,21 @@ package io.gantry.control.services.ebs.core;
 
 import io.gantry.common.model.WorkerId;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves space for one generation of a volume on one worker. All accounts and regions share these rows, as they share
  * the workers of the Fargate pool.
  *
  * @param capacityGib the worker's space for volumes, when the copy was last attached
+ * @param pool the Ceph pool that has it, in which case it takes no space on the worker
  */
-public record VolumeCopy(Key key, int sizeGib, long capacityGib, Role role) {
+public record VolumeCopy(
+        Key key,
+        int sizeGib,
+        long capacityGib,
+        Role role,
+        @Nullable String pool) {
     /** Orders the copies by worker. */
     public record Key(WorkerId worker, String volumeId, long generation) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
@@ -32,10 +39,10 @@ public record VolumeCopy(Key key, int sizeGib, long capacityGib, Role role) {
     }
 
     VolumeCopy as(Role next) {
-        return new VolumeCopy(key, sizeGib, capacityGib, next);
+        return new VolumeCopy(key, sizeGib, capacityGib, next, pool);
     }
 
     VolumeCopy sized(int next) {
-        return new VolumeCopy(key, next, capacityGib, role);
+        return new VolumeCopy(key, next, capacityGib, role, pool);
     }
 }

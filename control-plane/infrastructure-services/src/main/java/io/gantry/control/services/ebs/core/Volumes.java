@@ -48,7 +48,7 @@ public final class Volumes {
         VolumeCopy copy = key == null ? null : tx.get(COPIES, key);
         if (copy != null && spec.size() > copy.sizeGib()) {
             long free = copy.capacityGib() - EbsState.reservedGib(tx, copy.key().worker());
-            if (spec.size() - copy.sizeGib() > free) {
+            if (copy.pool() == null && spec.size() - copy.sizeGib() > free) {
                 return new Reply.Rejected(
                         "InsufficientVolumeCapacity",
                         "The worker of the volume has %d GiB left for volumes.".formatted(Math.max(0, free)));
@@ -126,13 +126,18 @@ public final class Volumes {
         return Reply.DONE;
     }
 
-    /** The ids of a worker's volumes with a pending snapshot, or detached with their latest writes in no snapshot. */
+    /**
+     * The ids of a worker's volumes with a pending snapshot, or detached with their latest writes neither in a snapshot
+     * nor in Ceph.
+     */
     public static List<String> unsavedOn(View view, WorkerId worker) {
         Stream<String> detached = EbsState.copiesOn(view, worker)
                 .filter(copy -> copy.role() == Role.CURRENT)
                 .flatMap(copy -> Stream.ofNullable(VOLUMES.find(view, copy.key().volumeId())))
                 .filter(row -> !row.model().attached() && !row.model().inError())
-                .filter(row -> !Snapshots.isSaved(view, row.model()))
+                .filter(row -> row.model().data().shared() == null
+                        ? !Snapshots.isSaved(view, row.model())
+                        : !row.model().data().shared().released())
                 .map(Resource::id);
         return Stream.concat(
                         detached,
@@ -142,9 +147,12 @@ public final class Volumes {
                 .toList();
     }
 
-    /** Removes the copies on a container instance that can never connect again. */
+    /** Removes the copies on the disk of a container instance that can never connect again. */
     public static void forgetWorker(Tx tx, WorkerId worker) {
-        EbsState.copiesOn(tx, worker).toList().forEach(copy -> tx.remove(COPIES, copy.key()));
+        EbsState.copiesOn(tx, worker)
+                .filter(copy -> copy.pool() == null)
+                .toList()
+                .forEach(copy -> tx.remove(COPIES, copy.key()));
     }
 
     static List<VolumeCopy> copies(View view, EbsVolume volume) {

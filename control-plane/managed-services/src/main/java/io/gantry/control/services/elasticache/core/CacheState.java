@@ -87,7 +87,8 @@ public final class CacheState implements ServerOwner {
                         null,
                         List.of(
                                 List.of("CacheClusterId", clusterName(row)),
-                                List.of("CacheClusterId", clusterName(row), "CacheNodeId", NODE_ID))));
+                                List.of("CacheClusterId", clusterName(row), "CacheNodeId", NODE_ID)),
+                        row.tags()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ public record ServerCopy(State state, String serverId, int number) {
 
     /** The tag of volumes and snapshots that names the CPU architecture whose engine wrote their data. */
     public static final String ARCHITECTURE_TAG = "aws:gantry:cpu-architecture";
+
+    public static Map<String, String> architectureTags(@Nullable String architecture) {
+        return architecture == null ? Map.of() : Map.of(ARCHITECTURE_TAG, architecture);
+    }
 
     public ServiceKey key() {
         return new ServiceKey(ManagedTasks.CLUSTER, serverId + '-' + number);
@@ -65,10 +70,16 @@ public record ServerCopy(State state, String serverId, int number) {
         return found == null ? null : found.privateIp();
     }
 
-    /** The worker that has its data. */
+    /** Whether its data is in Ceph, and so outlives its worker. */
+    private boolean isShared() {
+        EbsVolume volume = volume();
+        return volume != null && volume.data().shared() != null;
+    }
+
+    /** The worker that has its data; for data in Ceph, that of its task. */
     public @Nullable Worker worker() {
         EbsVolume volume = volume();
-        var copy = volume == null ? null : volume.copy();
+        var copy = volume == null || (isShared() && !volume.attached()) ? null : volume.copy();
         return copy == null ? null : ClusterState.of(state).workers().get(copy.worker());
     }
 
@@ -80,9 +91,18 @@ public record ServerCopy(State state, String serverId, int number) {
             return true;
         }
         return volume.copy() != null
+                && !isShared()
                 && (worker == null
                         || worker.status() == Worker.Status.INACTIVE
                         || (worker.lost() && worker.lostAtMillis() <= beforeMillis));
+    }
+
+    /** What is wrong with its volume in Ceph; null if nothing is known. */
+    public @Nullable String problem() {
+        EbsVolume volume = volume();
+        return volume == null || volume.problem() == null
+                ? null
+                : "It waits for its volume, because " + volume.problem() + '.';
     }
 
     /** Why it has no running task; null if nothing is known. */
@@ -90,6 +110,14 @@ public record ServerCopy(State state, String serverId, int number) {
         Worker worker = worker();
         Service service = service();
         Task task = task();
+        if (worker != null && !worker.connected() && isShared()) {
+            return "Its worker %s is not connected. It moves to another one once that counts as lost."
+                    .formatted(worker.id());
+        }
+        String problem = problem();
+        if (problem != null) {
+            return problem;
+        }
         if (worker != null && !worker.connected()) {
             return "Its data is on the worker %s, which is not connected. If that does not return, restore a snapshot."
                     .formatted(worker.id());

@@ -1,10 +1,12 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.common.model.Resources;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.InstanceTypes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner the reference of the row that cannot be deleted before the server
  * @param logGroup where its output goes; null for none
  * @param dimensions those of its metrics
+ * @param ownerTags the tags of the resource that users see
  */
 public record ServerSpec(
         String id,
@@ -27,7 +30,8 @@ public record ServerSpec(
         SortedMap<String, String> parameters,
         Recovery recovery,
         @Nullable String logGroup,
-        List<List<String>> dimensions) {
+        List<List<String>> dimensions,
+        Map<String, String> ownerTags) {
     private static final int BURSTABLE_UNITS_PER_VCPU = 128;
 
     /** Its volumes. A snapshot fills the first one. */
@@ -59,6 +63,12 @@ public record ServerSpec(
         return type.name().matches("t[0-9].*")
                 ? new Resources(type.vcpus() * BURSTABLE_UNITS_PER_VCPU, type.memoryMib())
                 : type.size();
+    }
+
+    /** Those of the owner's tags that apply to its volumes. */
+    public Map<String, String> volumeTags() {
+        String storage = ownerTags.get(VolumeStorage.TAG);
+        return storage == null ? Map.of() : Map.of(VolumeStorage.TAG, storage);
     }
 
     /** Changes whenever the server has something to do. */

@@ -204,6 +204,7 @@ public final class Provisioning {
         if (spec.version().engine() != Engine.VALKEY) {
             ServerCopyPlans.recordArchitecture(member).ifPresent(commands::add);
         }
+        ServerCopyPlans.recordStorage(member, spec.volumeTags()).ifPresent(commands::add);
         commands.addAll(ServerCopyPlans.tidy(member));
     }
 

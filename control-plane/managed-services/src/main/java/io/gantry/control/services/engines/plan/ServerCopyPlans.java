@@ -11,6 +11,7 @@ import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.SnapshotPlan;
 import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -20,6 +21,7 @@ import io.gantry.control.services.engines.core.ServerCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -43,17 +45,21 @@ public final class ServerCopyPlans {
                 Tag::builder);
     }
 
-    public static Map<String, String> architectureTags(@Nullable String architecture) {
-        return architecture == null ? Map.of() : Map.of(ServerCopy.ARCHITECTURE_TAG, architecture);
-    }
-
     /** Tags a volume with the architecture of its first worker, because a database's files depend on it. */
     static Optional<Command> recordArchitecture(ServerCopy member) {
         Worker worker = member.worker();
         String architecture = worker == null ? null : worker.attributes().get(ServerCopy.ARCHITECTURE);
         return Optional.ofNullable(EbsState.VOLUMES.find(member.state(), member.volumeId()))
                 .filter(_ -> member.architecture() == null && architecture != null && architecture.matches("\\w+"))
-                .map(row -> new ResourceCommands.PutResource(row.plusTags(architectureTags(architecture))));
+                .map(row -> new ResourceCommands.PutResource(row.plusTags(ServerCopy.architectureTags(architecture))));
+    }
+
+    /** Gives a volume its owner's choice of storage, which takes effect when its task is next replaced. */
+    static Optional<Command> recordStorage(ServerCopy member, Map<String, String> tags) {
+        return Optional.ofNullable(EbsState.VOLUMES.find(member.state(), member.volumeId()))
+                .filter(row -> !Objects.equals(row.tags().get(VolumeStorage.TAG), tags.get(VolumeStorage.TAG)))
+                .map(row -> new ResourceCommands.PutResource(
+                        row.minusTags(List.of(VolumeStorage.TAG)).plusTags(tags)));
     }
 
     /** Deletes the snapshots that have moved its volume, which no user can see. */
@@ -89,7 +95,11 @@ public final class ServerCopyPlans {
     }
 
     public static Command createVolume(
-            ServerCopy member, int sizeGib, boolean encrypted, @Nullable Resource<EbsSnapshot> snapshot) {
+            ServerCopy member,
+            int sizeGib,
+            boolean encrypted,
+            @Nullable Resource<EbsSnapshot> snapshot,
+            Map<String, String> tags) {
         EbsSnapshot from = snapshot == null ? null : snapshot.model();
         Volume spec = Volume.builder()
                 .size(sizeGib)
@@ -100,7 +110,8 @@ public final class ServerCopyPlans {
         return new ResourceCommands.PutResource(
                 Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from))
                         .withTags(Managed.TAGS)
-                        .plusTags(architectureTags(
+                        .plusTags(tags)
+                        .plusTags(ServerCopy.architectureTags(
                                 snapshot == null ? null : snapshot.tags().get(ServerCopy.ARCHITECTURE_TAG))));
     }
 }

@@ -177,6 +177,9 @@ public final class Supervision {
                     .findFirst()
                     .orElse(null);
         }
+        if (message == null) {
+            message = view.primary().problem();
+        }
         if (message == null && wantsStandby && !inSync && server.initialized()) {
             message = ("The standby is not in sync, so there can be no failover. "
                             + Objects.requireNonNullElse(
@@ -193,6 +196,11 @@ public final class Supervision {
                 ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
                 : null;
 
-        return ServerCopyPlans.createVolume(view.member(member), storage.sizeGib(), storage.encrypted(), snapshot);
+        return ServerCopyPlans.createVolume(
+                view.member(member),
+                storage.sizeGib(),
+                storage.encrypted(),
+                snapshot,
+                view.spec().volumeTags());
     }
 }

@@ -11,8 +11,8 @@ import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.RowIds;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerView;
-import io.gantry.control.services.engines.plan.ServerCopyPlans;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -54,7 +54,7 @@ public final class Backups {
                 row.model().ebsId(),
                 server.primary().volumeId(),
                 row.id(),
-                ServerCopyPlans.architectureTags(server.primary().architecture()));
+                ServerCopy.architectureTags(server.primary().architecture()));
     }
 
     public static Command deletion(View view, Resource<DbSnapshot> row) {

@@ -81,7 +81,8 @@ public final class DatabaseServers {
                         parameters,
                         settings.multiAZ() ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
                         logGroup,
-                        dimensions));
+                        dimensions,
+                        row.tags()));
     }
 
     /** The writer's and the readers' endpoint, which both lead to its instance. */

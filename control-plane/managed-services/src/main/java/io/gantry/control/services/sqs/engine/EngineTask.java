@@ -115,7 +115,7 @@ public final class EngineTask {
                     member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
         }
         if (member.volume() == null) {
-            return List.of(ServerCopyPlans.createVolume(member, VOLUME_GIB, true, null));
+            return List.of(ServerCopyPlans.createVolume(member, VOLUME_GIB, true, null, Map.of()));
         }
         return List.of(new ServiceCommand.CreateService(
                 member.key(), spec, 1, ServerCopyPlans.tags(member), key, deployment.getAsLong(), null, ""));

@@ -31,7 +31,9 @@ public final class FakeVolumeWorker implements Outbound {
     /** What the workers of a test share. */
     public static final class Site {
         public final Map<String, String> snapshots = new HashMap<>();
+        public final Map<VolumeKey, String> ceph = new HashMap<>();
         public final List<String> violations = new ArrayList<>();
+        private final Map<VolumeKey, Long> epochs = new HashMap<>();
         private final Map<String, String> writers = new HashMap<>();
         private int ids;
     }
@@ -40,6 +42,8 @@ public final class FakeVolumeWorker implements Outbound {
     public final Map<VolumeKey, String> disk = new HashMap<>();
     public boolean failsJobs;
     public boolean holdsJobs;
+    public boolean holdsUnmounts;
+    public String cephProblem;
     public List<String> images = List.of();
     private final TestNode node;
     private final Site site;
@@ -114,10 +118,16 @@ public final class FakeVolumeWorker implements Outbound {
         });
     }
 
-    private void report() {
+    public void report() {
         session.received(new AcsMessage.GantryVolumeStatusMessage(
                 desired.volumes().stream()
-                        .map(each -> new VolumeStatus(each.key(), reconcile(each), each.sizeBytes(), null, null))
+                        .map(each -> new VolumeStatus(
+                                each.key(),
+                                reconcile(each),
+                                each.sizeBytes(),
+                                null,
+                                each.shared() == null ? null : cephProblem,
+                                releasedAt(each)))
                         .toList(),
                 desired.jobs().stream()
                         .filter(_ -> !holdsJobs)
@@ -126,7 +136,29 @@ public final class FakeVolumeWorker implements Outbound {
                 0));
     }
 
+    private Long releasedAt(DesiredVolume volume) {
+        return volume.shared() == null
+                        || volume.shared().task() != null
+                        || holdsUnmounts
+                        || running.containsValue(volume.key())
+                ? null
+                : volume.shared().sinceMillis();
+    }
+
+    private DesiredVolume.Shared shared(VolumeKey key) {
+        return desired.volumes().stream()
+                .filter(each -> each.key().equals(key) && each.shared() != null)
+                .map(DesiredVolume::shared)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Map<VolumeKey, String> storageOf(VolumeKey key) {
+        return shared(key) == null ? disk : site.ceph;
+    }
+
     private VolumeStatus.State reconcile(DesiredVolume volume) {
+        Map<VolumeKey, String> disk = storageOf(volume.key());
         if (volume.intent() == DesiredVolume.Intent.DELETE) {
             disk.remove(volume.key());
             return VolumeStatus.State.DELETED;
@@ -141,14 +173,14 @@ public final class FakeVolumeWorker implements Outbound {
     }
 
     private JobStatus run(VolumeJob job) {
-        if (failsJobs || (job.volume() != null && !disk.containsKey(job.volume()))) {
+        if (failsJobs || (job.volume() != null && !storageOf(job.volume()).containsKey(job.volume()))) {
             return new JobStatus(job.id(), JobStatus.State.FAILED, null, 0, 0, "the store is full");
         }
         String stored = "restic" + ++site.ids;
         if (job.kind() == VolumeJob.Kind.FORGET_SNAPSHOT) {
             site.snapshots.remove(job.snapshotId());
         } else {
-            site.snapshots.put(stored, disk.get(job.volume()));
+            site.snapshots.put(stored, storageOf(job.volume()).get(job.volume()));
         }
         return new JobStatus(job.id(), JobStatus.State.SUCCEEDED, stored, 0, 0, null);
     }
@@ -166,22 +198,27 @@ public final class FakeVolumeWorker implements Outbound {
             node.time.after(Duration.ofSeconds(2), () -> obey(task));
             return;
         }
-        if (!disk.containsKey(key)) {
+        if (!storageOf(key).containsKey(key)) {
             observe(task.arn(), Status.STOPPED);
             return;
+        }
+        if (shared(key) != null && shared(key).epoch() > site.epochs.getOrDefault(key, 0L)) {
+            // Only a higher epoch fences the last writer.
+            site.epochs.put(key, shared(key).epoch());
+            site.writers.remove(key.id());
         }
         if (site.writers.put(key.id(), task.arn()) != null) {
             site.violations.add("two writers of " + key);
         }
         running.put(task.arn(), key);
-        disk.merge(key, "x", String::concat);
+        storageOf(key).merge(key, "x", String::concat);
         observe(task.arn(), Status.RUNNING);
     }
 
     private void stop(String arn) {
         VolumeKey key = running.remove(arn);
         if (key != null) {
-            site.writers.remove(key.id());
+            site.writers.remove(key.id(), arn);
             observe(arn, Status.STOPPED);
         }
     }

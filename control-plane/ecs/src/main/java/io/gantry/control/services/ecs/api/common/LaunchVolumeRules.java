@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api.common;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceVolumes;
@@ -125,6 +126,9 @@ public final class LaunchVolumeRules {
         int tags = 0;
         for (EBSTagSpecification each : given.tagSpecifications()) {
             each.tags().forEach(tag -> Tags.checkKey(tag.key()));
+            each.tags().stream()
+                    .filter(tag -> tag.key().equals(VolumeStorage.TAG))
+                    .forEach(tag -> Tags.validate(List.of(tag)));
             tags += each.tags().size();
         }
         if (tags > TaskVolumes.MAX_TAGS) {

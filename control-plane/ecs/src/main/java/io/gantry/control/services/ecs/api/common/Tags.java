@@ -31,13 +31,19 @@ public final class Tags {
         List<Tag> tags = given.stream()
                 .map(tag -> tag.value() == null ? tag(tag.key(), "") : tag)
                 .toList();
+        validate(tags);
+        return tags;
+    }
+
+    /** Applies the rules that all services' tags have. */
+    public static void validate(List<Tag> tags) {
         try {
-            RULES.validate(
-                    tags.stream().map(tag -> Map.entry(tag.key(), tag.value())).toList());
+            RULES.validate(tags.stream()
+                    .map(tag -> Map.entry(tag.key(), Objects.requireNonNullElse(tag.value(), "")))
+                    .toList());
         } catch (AwsServiceException invalid) {
             throw ApiErrors.invalid(invalid.awsErrorDetails().errorMessage());
         }
-        return tags;
     }
 
     public static Map<String, String> asMap(List<Tag> tags) {

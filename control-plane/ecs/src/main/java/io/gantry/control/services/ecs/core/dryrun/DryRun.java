@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.dryrun;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.Command;
@@ -11,8 +12,11 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.SharedCopies;
 import io.gantry.control.services.ebs.core.SnapshotPlan;
 import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -41,7 +45,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 
@@ -154,12 +157,21 @@ public final class DryRun {
         return new Result(outcome.reply(), steps, quiet == QUIET_ROUNDS, ClusterState.of(root));
     }
 
-    /** The commands that start and complete the snapshots which move volumes off draining workers. */
+    /** The commands that move volumes off a draining worker: its reports, and the final snapshots. */
     private List<Command> finalSnapshots(State state, WorkerId worker) {
-        return Stream.concat(
-                        EbsState.pendingOn(state, worker).map(row -> new Snapshots.End(row.id(), row.id(), null)),
-                        new SnapshotPlan(state, new InstanceHosts(), nowMillis).finalSnapshots(random))
-                .toList();
+        var commands = new ArrayList<Command>();
+        for (VolumeCopy copy : EbsState.copiesOn(state, worker).toList()) {
+            Resource<EbsVolume> row = EbsState.VOLUMES.find(state, copy.key().volumeId());
+            if (row != null && copy.pool() != null) {
+                commands.add(
+                        new SharedCopies.Report(copy.key(), row.model().use().sinceMillis(), null));
+            }
+        }
+        EbsState.pendingOn(state, worker).forEach(row -> commands.add(new Snapshots.End(row.id(), row.id(), null)));
+        new SnapshotPlan(state, new InstanceHosts(), nowMillis)
+                .finalSnapshots(random)
+                .forEach(commands::add);
+        return commands;
     }
 
     /** The services of one account and region that the command touched. */

@@ -132,9 +132,13 @@ public record DrainItem(
                 Kind.VOLUME,
                 volumeId,
                 service == null ? null : ServiceKey.parse(service),
-                failure == null
-                        ? "waits for a snapshot of its data."
-                        : "waits for a snapshot of its data, which has failed: " + failure,
+                volume != null
+                                && volume.model().data().shared() != null
+                                && !volume.model().data().shared().released()
+                        ? "is being unmounted."
+                        : failure == null
+                                ? "waits for a snapshot of its data."
+                                : "waits for a snapshot of its data, which has failed: " + failure,
                 failure != null);
     }
 

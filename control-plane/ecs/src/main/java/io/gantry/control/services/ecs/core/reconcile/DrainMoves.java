@@ -1,9 +1,12 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
+import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.check.Check;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.Reservation;
 import io.gantry.control.services.ecs.core.schedule.Demand;
@@ -19,6 +22,7 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
+import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +70,18 @@ public final class DrainMoves {
         }
         Demand demand = Reconciler.demand(state, service, definition, lacking + 1);
         if (service.keepsVolumes() && demand.footprint().volume() != null) {
-            if (!source.attributes().containsKey(InstanceHosts.SNAPSHOTS)) {
+            Resource<EbsVolume> row = TaskVolumes.rowOf(state.state(), task);
+            boolean shared = row != null && row.model().data().shared() != null;
+            if (!shared && !source.attributes().containsKey(InstanceHosts.SNAPSHOTS)) {
                 return blocked(task, "that container instance cannot take the snapshot that moves its volume.");
             }
-            demand = demand.with(withRestoredVolume(state, demand.footprint(), task));
+            if (row != null
+                    && shared
+                    && EbsState.snapshotsOf(state.state(), row.id())
+                            .anyMatch(each -> each.model().pending())) {
+                return blocked(task, "a snapshot of its volume is in progress.");
+            }
+            demand = demand.with(withMovedVolume(demand.footprint(), row));
         }
         SplitPlan plan = SplitPlan.of(state, demand, Reconciler.split(service, tasks.viable()), random);
         return plan.unplaced() == 0
@@ -80,13 +92,12 @@ public final class DrainMoves {
                                 + plan.reason(Launches.launchType(service.spec())));
     }
 
-    /** A volume that moves needs what a new one of its size needs, and a worker that restores snapshots. */
-    private static Footprint withRestoredVolume(ClusterState state, Footprint footprint, Task task) {
+    /**
+     * A volume that moves needs what a new one of its size needs, and a worker that reaches its pool or restores
+     * snapshots.
+     */
+    private static Footprint withMovedVolume(Footprint footprint, @Nullable Resource<EbsVolume> row) {
         TaskVolume wanted = Check.present(footprint.volume(), "volume");
-        TaskVolume own = task.footprint().volume();
-        Resource<EbsVolume> row = own == null || own.copy() == null
-                ? null
-                : EbsState.VOLUMES.find(state.state(), own.copy().volumeId());
         int sizeGib = Math.max(
                 row == null ? 1 : row.model().spec().size(),
                 Objects.requireNonNullElse(wanted.configuration().sizeInGiB(), 0));
@@ -94,9 +105,16 @@ public final class DrainMoves {
                 .snapshotId(null)
                 .sizeInGiB(sizeGib)
                 .build();
-        return footprint
-                .with(new TaskVolume(wanted.name(), configuration, Map.of(), null, null))
-                .requiring(InstanceHosts.SNAPSHOTS);
+        String storage = row == null ? "" : row.tags().getOrDefault(VolumeStorage.TAG, "");
+        Footprint moved = footprint.with(
+                new TaskVolume(wanted.name(), configuration, Map.of(VolumeStorage.TAG, storage), null, null));
+        EbsVolume.Shared shared = row == null ? null : row.model().data().shared();
+        if (row == null || shared == null) {
+            return moved.requiring(InstanceHosts.SNAPSHOTS);
+        }
+        String pool = AcsMessage.GantryVolumeMessage.CEPH_POOL;
+        moved = moved.requiring(pool).requiring(pool + '=' + shared.pool());
+        return row.model().data().encrypted() ? moved.requiring(HostGuarantee.VOLUME_ENCRYPTION.capability()) : moved;
     }
 
     private static Search blocked(Task task, String reason) {

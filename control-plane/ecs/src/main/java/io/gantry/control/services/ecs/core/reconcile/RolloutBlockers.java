@@ -5,6 +5,7 @@ import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,7 +28,13 @@ public final class RolloutBlockers {
 
     /** All current obstacles, however briefly they have lasted. */
     public static List<String> all(ClusterState state, ServiceTasks serviceTasks) {
-        return new RolloutBlockers(state, serviceTasks).list(0, 0);
+        Stream<String> volumes = serviceTasks
+                .all()
+                .flatMap(task -> Stream.ofNullable(TaskVolumes.rowOf(state.state(), task)))
+                .flatMap(row -> Stream.ofNullable(row.model().problem())
+                        .map(problem -> TaskVolumes.waitingFor(row.id(), problem)));
+        return Stream.concat(volumes, new RolloutBlockers(state, serviceTasks).list(0, 0).stream())
+                .toList();
     }
 
     /** The first lasting obstacle that no recent event names; null if there is none. */

@@ -93,9 +93,7 @@ public final class HostGuarantees {
             VolumeSelector.Choice choice = new VolumeSelector(view, wanted).select(worker);
             return choice != null
                     && Boolean.TRUE.equals(choice.volume().spec().encrypted())
-                    && !(choice.pinned() == null
-                            ? capable
-                            : choice.volume().data().encrypted());
+                    && !(!choice.keepsCopy() ? capable : choice.volume().data().encrypted());
         }
         Resource<EbsVolume> row = VOLUMES.find(view, wanted.copy().volumeId());
         if (row == null || !wanted.copy().equals(row.model().copy())) {

@@ -48,6 +48,7 @@ public final class EcsState {
                 .onRestore(EcsState::endSessions)
                 .onCommit(TargetEdits::onCommit)
                 .onCommit(FencingEdits::onCommit)
+                .onCommit(VolumeEdits::onCommit)
                 .onCommit(FargatePoolSync::run)
                 .deduplicate(EcsCommand.class, (tx, once) -> new CallEdits(Transaction.of(tx)).once(once));
         for (EcsDeadline kind : EcsDeadline.values()) {

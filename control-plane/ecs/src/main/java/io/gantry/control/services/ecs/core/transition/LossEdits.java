@@ -1,8 +1,10 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
+import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.LoseWorker;
 import io.gantry.control.services.ecs.core.reconcile.Losses;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
@@ -11,6 +13,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import java.util.List;
 
 /**
@@ -55,12 +58,17 @@ final class LossEdits {
         }
     }
 
-    /** A job's retry and the restore of a volume begin only once the task is given up. */
+    /** A job's retry, the restore of a volume and the move of one in Ceph begin only once the task is given up. */
     boolean awaitsReplacement(Task task) {
         ServiceKey owner = task.service();
         Service service = owner == null ? null : edit.serviceRows().get(owner);
         boolean restores = service != null && task.footprint().volume() != null && Fencing.restoresLostVolumes(service);
-        return owner != null && !restores;
+        Resource<EbsVolume> volume = TaskVolumes.rowOf(edit.tx, task);
+        boolean moves = service != null
+                && service.keepsVolumes()
+                && volume != null
+                && volume.model().data().shared() != null;
+        return owner != null && !restores && !moves;
     }
 
     /** Lost tasks that others run in the place of. */

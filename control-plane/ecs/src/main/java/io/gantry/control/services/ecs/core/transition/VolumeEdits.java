@@ -7,12 +7,16 @@ import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ebs.core.Attachments;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
+import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -22,10 +26,13 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
+import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import io.gantry.control.services.ecs.core.volume.VolumeSelector.Choice;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
@@ -61,7 +68,8 @@ final class VolumeEdits {
                 InstanceHosts.capacityGib(worker),
                 choice.sizeGib(),
                 wanted.fileSystem(),
-                worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability()));
+                worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability()),
+                choice.poolOn(worker));
         var attachment = new EbsVolume.Attachment(task, worker.instanceId(), deleted);
         return wanted.on(
                 Attachments.attach(
@@ -105,6 +113,40 @@ final class VolumeEdits {
     static Reply.@Nullable Refused validate(software.amazon.awssdk.services.ecs.model.Service spec, List<Tag> tags) {
         String violation = ServiceVolumes.violation(spec, tags);
         return violation == null ? null : Transaction.refused(Reply.Refused.Cause.INVALID_PARAMETER, violation);
+    }
+
+    /** Writes a service event when the worker of a volume in Ceph reports a problem, or its end. */
+    static void onCommit(Tx tx) {
+        if (tx.level() < VolumeStorage.LEVEL) {
+            return;
+        }
+        var before = tx.before().get(EbsState.VOLUMES.table());
+        var events = new LinkedHashMap<ServiceKey, String>();
+        tx.get(EbsState.VOLUMES.table()).forEachChange(before, (id, row) -> {
+            String service = row == null ? null : row.model().use().service();
+            String problem = problemOf(row);
+            if (service != null
+                    && row != null
+                    && row.model().attached()
+                    && !Objects.equals(problem, problemOf(before.get(id)))
+                    && tx.get(EcsTables.SERVICES, ServiceKey.parse(service)) != null) {
+                events.put(
+                        ServiceKey.parse(service),
+                        problem == null
+                                ? "no longer waits for (volume %s).".formatted(id)
+                                : TaskVolumes.waitingFor(id, problem));
+            }
+        });
+        if (!events.isEmpty()) {
+            Transaction edit = Transaction.of(tx);
+            events.forEach(edit.services().events()::write);
+            // The participants have already finished.
+            edit.beforeCommit();
+        }
+    }
+
+    private static @Nullable String problemOf(@Nullable Resource<EbsVolume> row) {
+        return row == null ? null : row.model().problem();
     }
 
     /** Follows a task whose status has changed. */

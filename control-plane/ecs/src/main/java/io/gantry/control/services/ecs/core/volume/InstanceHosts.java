@@ -1,11 +1,13 @@
 package io.gantry.control.services.ecs.core.volume;
 
+import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.VolumeHosts;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,12 @@ public final class InstanceHosts implements VolumeHosts {
 
     /** The attribute that limits the total size of a worker's volumes. */
     public static final String CAPACITY = "gantry.ebs.capacity-gib";
+
+    /** Identifies the Ceph pool that a worker reaches; null if it has none. */
+    public static @Nullable String poolOf(Worker worker) {
+        String pool = worker.attributes().getOrDefault(AcsMessage.GantryVolumeMessage.CEPH_POOL, "");
+        return pool.isEmpty() ? null : pool;
+    }
 
     /** A worker that states no valid capacity has no limit. */
     public static long capacityGib(Worker worker) {
@@ -45,6 +53,18 @@ public final class InstanceHosts implements VolumeHosts {
     public boolean isDraining(View view, WorkerId worker) {
         Worker row = view.get(EcsTables.WORKERS, worker);
         return row != null && row.status() == Worker.Status.DRAINING;
+    }
+
+    @Override
+    public Stream<WorkerId> reaching(View view, String pool, List<String> attributes) {
+        return view.get(EcsTables.WORKERS)
+                .values()
+                .filter(worker -> worker.connected()
+                        && worker.status() == Worker.Status.ACTIVE
+                        && worker.attributes().containsKey(VOLUMES)
+                        && worker.attributes().keySet().containsAll(attributes)
+                        && pool.equals(poolOf(worker)))
+                .map(Worker::id);
     }
 
     @Override

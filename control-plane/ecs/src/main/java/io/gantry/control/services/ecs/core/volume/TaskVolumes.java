@@ -1,7 +1,12 @@
 package io.gantry.control.services.ecs.core.volume;
 
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceVolumes;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import java.util.ArrayList;
@@ -96,6 +101,19 @@ public final class TaskVolumes {
                 tags,
                 service == null ? null : service.key(),
                 null);
+    }
+
+    /** The volume that a placed task has; null if it has none. */
+    public static @Nullable Resource<EbsVolume> rowOf(View view, Task task) {
+        TaskVolume own = task.footprint().volume();
+        return own == null || own.copy() == null
+                ? null
+                : EbsState.VOLUMES.find(view, own.copy().volumeId());
+    }
+
+    /** The sentence of a service event about a problem that a volume's worker has reported. */
+    public static String waitingFor(String volumeId, String problem) {
+        return "is waiting for (volume %s), because %s.".formatted(volumeId, problem);
     }
 
     /** The same configuration in the model of RunTask. */

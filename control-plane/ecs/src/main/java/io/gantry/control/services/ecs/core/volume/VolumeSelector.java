@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.volume;
 import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
 import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Managed;
@@ -14,6 +15,7 @@ import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.EbsVolume.Status;
 import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Fencing;
@@ -38,17 +40,47 @@ public final class VolumeSelector {
      * A volume that a task can have now.
      *
      * @param stored null for a new volume
-     * @param pinned the worker that has its data; null if any worker can create it
+     * @param pinned the worker that has its data; null if any worker can create it, or attach it from Ceph
      * @param restore the snapshot that replaces its current copy
+     * @param storage where a new copy is to be
      */
     public record Choice(
             @Nullable Resource<EbsVolume> stored,
             EbsVolume volume,
             int sizeGib,
             @Nullable WorkerId pinned,
-            @Nullable Resource<EbsSnapshot> restore) {
-        private int addedGib() {
-            return pinned == null ? sizeGib : sizeGib - volume.spec().size();
+            @Nullable Resource<EbsSnapshot> restore,
+            VolumeStorage storage) {
+
+        /** Whether the task uses the current copy. */
+        public boolean keepsCopy() {
+            return restore == null && volume.copy() != null && volume.data().status() != Status.FAILED;
+        }
+
+        /** The Ceph pool that has the volume once it is on a worker; null for the worker's disk. */
+        public @Nullable String poolOn(Worker worker) {
+            if (keepsCopy()) {
+                return volume.data().shared() == null
+                        ? null
+                        : volume.data().shared().pool();
+            }
+            return storage == VolumeStorage.LOCAL ? null : InstanceHosts.poolOf(worker);
+        }
+
+        private boolean suits(Worker worker) {
+            if (!keepsCopy()) {
+                return storage != VolumeStorage.CEPH || InstanceHosts.poolOf(worker) != null;
+            }
+            return volume.data().shared() == null
+                    || (volume.data().shared().pool().equals(InstanceHosts.poolOf(worker))
+                            && (!volume.data().encrypted()
+                                    || worker.attributes().containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability())));
+        }
+
+        private int addedGib(Worker worker) {
+            return poolOn(worker) != null
+                    ? 0
+                    : pinned == null ? sizeGib : sizeGib - volume.spec().size();
         }
 
         private boolean needsRestic() {
@@ -103,12 +135,15 @@ public final class VolumeSelector {
         }
         List<Choice> choices = choices(worker).limit(planned + 1L).toList();
         if (choices.size() <= planned) {
-            return Missing.VOLUME;
+            return Stream.concat(kept.stream(), Stream.ofNullable(fresh))
+                            .anyMatch(each -> each.pinned() == null && !each.suits(worker))
+                    ? Missing.ATTRIBUTE
+                    : Missing.VOLUME;
         }
         if (choices.getLast().needsRestic() && !worker.attributes().containsKey(InstanceHosts.SNAPSHOTS)) {
             return Missing.ATTRIBUTE;
         }
-        long added = choices.stream().mapToLong(Choice::addedGib).sum();
+        long added = choices.stream().mapToLong(each -> each.addedGib(worker)).sum();
         return added > 0
                         && EbsState.reservedGib(view, worker.id()) + claimedGib(worker) + added
                                 > InstanceHosts.capacityGib(worker)
@@ -122,6 +157,8 @@ public final class VolumeSelector {
         return worker.claims().stream()
                 .filter(claim -> claim.isMove() && claim.holdsFrom(group, 0, view.nowMillis()))
                 .flatMap(claim -> Stream.ofNullable(claim.footprint().volume()))
+                .filter(volume -> InstanceHosts.poolOf(worker) == null
+                        || VolumeStorage.of(view, volume.tags()) == VolumeStorage.LOCAL)
                 .mapToLong(volume -> volume.configuration().sizeInGiB())
                 .sum();
     }
@@ -133,11 +170,12 @@ public final class VolumeSelector {
 
     /** Volumes with data come first, so that none is left unused in favour of a new one. */
     private Stream<Choice> choices(Worker worker) {
-        Choice next = fresh;
+        Choice next = fresh != null && fresh.suits(worker) ? fresh : null;
         return Stream.concat(
                 Stream.concat(
-                        kept.stream().filter(each -> worker.id().equals(each.pinned())),
-                        kept.stream().filter(each -> each.pinned() == null)),
+                                kept.stream().filter(each -> worker.id().equals(each.pinned())),
+                                kept.stream().filter(each -> each.pinned() == null))
+                        .filter(each -> each.suits(worker)),
                 next == null ? Stream.empty() : Stream.generate(() -> next));
     }
 
@@ -158,7 +196,13 @@ public final class VolumeSelector {
                     + ") does not exist or is not completed.");
         } else {
             Volume complete = VolumeTypes.complete(spec, from);
-            fresh = new Choice(null, EbsVolume.of(complete, from), complete.size(), null, null);
+            fresh = new Choice(
+                    null,
+                    EbsVolume.of(complete, from),
+                    complete.size(),
+                    null,
+                    null,
+                    VolumeStorage.of(view, wanted.tags()));
         }
     }
 
@@ -243,7 +287,15 @@ public final class VolumeSelector {
         String where = "(container-instance " + copy.worker() + ")";
         Resource<EbsSnapshot> last = Snapshots.finalOf(view, volume);
         long fencedAt = volume.use().fencedAtMillis();
-        if (host != null && host.connected() && host.status() == Worker.Status.ACTIVE && !volume.inError()) {
+        if (!volume.inError() && isRelocating(row, host)) {
+            if (last != null && last.model().completed()) {
+                keep(row, null, last);
+            } else {
+                waitFor(row.id(), "to move to other storage through a final snapshot" + failureOf(last));
+            }
+        } else if (!volume.inError() && volume.data().shared() != null) {
+            offerShared(row, volume.data().shared(), host);
+        } else if (host != null && host.connected() && host.status() == Worker.Status.ACTIVE && !volume.inError()) {
             keep(row, host.id(), null);
         } else if (host != null
                 && !volume.inError()
@@ -262,15 +314,49 @@ public final class VolumeSelector {
         } else if (last != null && last.model().completed()) {
             keep(row, null, last);
         } else if (host != null && !volume.inError() && !isGone(host, fencedAt)) {
-            String failure = last == null ? null : last.model().spec().stateMessage();
-            waitFor(
-                    row.id(),
-                    "to leave the draining "
-                            + where
-                            + " through a final snapshot"
-                            + (failure == null ? "" : ", which has failed: " + failure));
+
+            waitFor(row.id(), "to leave the draining " + where + " through a final snapshot" + failureOf(last));
         } else {
             offerLost(row, restores, "because " + where + (volume.inError() ? " no longer has it" : " is lost"));
+        }
+    }
+
+    private static String failureOf(@Nullable Resource<EbsSnapshot> snapshot) {
+        String failure = snapshot == null ? null : snapshot.model().spec().stateMessage();
+        return failure == null ? "" : ", which has failed: " + failure;
+    }
+
+    /** A tag that asks for Ceph has no effect while no worker has a pool. */
+    private boolean isRelocating(Resource<EbsVolume> row, @Nullable Worker host) {
+        return VolumeStorage.isMisplaced(view, row)
+                && (row.model().data().shared() != null
+                        || (host != null
+                                && host.connected()
+                                && view.get(EcsTables.WORKERS)
+                                        .values()
+                                        .anyMatch(
+                                                worker -> worker.connected() && InstanceHosts.poolOf(worker) != null)));
+    }
+
+    /**
+     * Any worker can fence the last one, but that would discard the writes and snapshots which a live one has yet to
+     * complete.
+     */
+    private void offerShared(Resource<EbsVolume> row, EbsVolume.Shared shared, @Nullable Worker host) {
+        boolean busy = !shared.released()
+                || EbsState.snapshotsOf(view, row.id())
+                        .anyMatch(each -> each.model().pending());
+        if (host == null || !busy || isGone(host, row.model().use().fencedAtMillis())) {
+            keep(row, null, null);
+        } else if (host.connected()
+                && host.status() == Worker.Status.ACTIVE
+                && shared.pool().equals(InstanceHosts.poolOf(host))) {
+            keep(row, host.id(), null);
+        } else {
+            waitFor(
+                    row.id(),
+                    "until (container-instance %s) has %s"
+                            .formatted(host.id(), shared.released() ? "completed its snapshot" : "unmounted it"));
         }
     }
 
@@ -302,7 +388,7 @@ public final class VolumeSelector {
         int size = Math.max(
                 row.model().spec().size(),
                 Objects.requireNonNullElse(wanted.configuration().sizeInGiB(), 0));
-        kept.add(new Choice(row, row.model(), size, pinned, restore));
+        kept.add(new Choice(row, row.model(), size, pinned, restore, VolumeStorage.of(view, row.tags())));
     }
 
     private void waitFor(String id, String why) {
