@@ -11,11 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 
-/**
- * A Ceph cluster on the loopback: a monitor, and three OSDs on sparse files. Its client has the rights that the manual
- * gives.
- */
+/** A Ceph cluster: a monitor, and three OSDs on sparse files. Its client has the rights that the manual gives. */
 public final class TestCeph implements AutoCloseable {
 
     public static final String POOL = "volumes";
@@ -23,12 +21,20 @@ public final class TestCeph implements AutoCloseable {
     private static final List<String> OSDS = List.of("0", "1", "2");
 
     private final Path directory;
+    private final List<String> prefix;
     private final Map<String, Process> daemons = new LinkedHashMap<>();
 
+    /** One on the loopback. */
     public TestCeph(Path directory) throws IOException, InterruptedException {
+        this(directory, "127.0.0.1", List.of());
+    }
+
+    /** @param prefix runs a command in the network namespace that has the address */
+    public TestCeph(Path directory, String address, List<String> prefix) throws IOException, InterruptedException {
+        this.prefix = prefix;
         this.directory = Files.createDirectories(directory);
         String global =
-                "[global]\nfsid = %s\nmon_host = v2:127.0.0.1:%d\n".formatted(UUID.randomUUID(), TestPorts.reserve());
+                "[global]\nfsid = %s\nmon_host = v2:%s:%d\n".formatted(UUID.randomUUID(), address, TestPorts.reserve());
         Files.writeString(
                 config(), global + "[client.gantry]\nkeyring = " + directory.resolve("gantry.keyring") + '\n');
         Files.writeString(directory.resolve("admin.conf"), global + """
@@ -39,12 +45,12 @@ public final class TestCeph implements AutoCloseable {
                 mon_cluster_log_to_file = false
                 mon_data = %1$s/mon
                 osd_data = %1$s/osd$id
-                public_addr = 127.0.0.1
+                public_addr = %2$s
                 mon_data_avail_crit = 0
                 osd_crush_chooseleaf_type = 0
                 osd_memory_target = 1G
                 bluestore_block_size = 12G
-                """.formatted(directory));
+                """.formatted(directory, address));
         try {
             start();
         } catch (IOException | InterruptedException | AssertionError failure) {
@@ -76,16 +82,15 @@ public final class TestCeph implements AutoCloseable {
     private void launch(String program, String id) throws IOException {
         daemons.put(
                 id,
-                new ProcessBuilder(
-                                program,
-                                "-f",
-                                "-c",
-                                directory.resolve("admin.conf").toString(),
-                                "-i",
-                                id)
+                command(program, "-f", "-c", directory.resolve("admin.conf").toString(), "-i", id)
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve(id + ".out").toFile())
                         .start());
+    }
+
+    private ProcessBuilder command(String... words) {
+        return new ProcessBuilder(
+                Stream.concat(prefix.stream(), Stream.of(words)).toList());
     }
 
     /** The configuration file of workers. */
@@ -96,7 +101,7 @@ public final class TestCeph implements AutoCloseable {
     /** Runs a script as Ceph's administrator, and fails unless it succeeds. */
     public String admin(String script) throws IOException, InterruptedException {
         Path errors = Files.createTempFile(directory, "errors", ".txt");
-        var builder = new ProcessBuilder("timeout", "300", "sh", "-ec", script)
+        var builder = command("timeout", "300", "sh", "-ec", script)
                 .directory(directory.toFile())
                 .redirectError(errors.toFile());
         builder.environment().put("CEPH_CONF", directory.resolve("admin.conf").toString());
