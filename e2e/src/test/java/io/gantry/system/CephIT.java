@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,11 @@ final class CephIT {
         SharedInstallation.useSettings(
                 Map.of("GANTRY_CEPH_CONFIG", ceph.config().toString(), "GANTRY_CEPH_POOL", TestCeph.POOL));
         db = new Databases("us-east-1", "postgres", "mariadb");
+    }
+
+    @AfterEach
+    void startLostWorkers() throws Exception {
+        db.gantry("up");
     }
 
     @AfterAll
@@ -250,6 +256,5 @@ final class CephIT {
         db.await(engine, "available");
         db.delete(engine);
         awaitEmptyPool();
-        db.gantry("up");
     }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -118,6 +120,10 @@ record CephImages(Ceph ceph) {
 
     /** Also removes the uploads of workers that were lost while they created it. */
     void delete(String name) throws IOException, InterruptedException {
+        // Ceph does not remove an image that a lost worker still has open.
+        for (String address : WriterRegistry.addresses(Objects.requireNonNullElse(ceph.metadata(name), Map.of()))) {
+            ceph.blocklist(address);
+        }
         for (JsonNode each : ceph.query("rbd", "ls", ceph.settings().pool())) {
             String image = each.asString();
             if (image.equals(name) || image.startsWith(name + UPLOAD)) {

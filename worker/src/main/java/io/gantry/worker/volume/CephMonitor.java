@@ -75,7 +75,7 @@ final class CephMonitor {
     private void clean() throws IOException, InterruptedException {
         for (VolumeKey key : List.copyOf(unclean)) {
             unclean.remove(key);
-            store.removeSharedCopies(key, job -> !unfinishedJobs.contains(job));
+            store.copies().removeShared(key, job -> !unfinishedJobs.contains(job));
         }
     }
 

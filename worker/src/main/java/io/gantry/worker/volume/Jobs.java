@@ -67,7 +67,7 @@ final class Jobs {
                 }
             }
         }
-        for (Path copy : store.copies()) {
+        for (Path copy : store.copies().all()) {
             String id = copy.getFileName().toString();
             if (!unfinished.contains(id) && !operations.isRunning(id)) {
                 VolumeStore.deleteTree(copy);
@@ -104,8 +104,8 @@ final class Jobs {
     private void run(VolumeJob job) throws IOException, InterruptedException {
         if (job.kind() == VolumeJob.Kind.SNAPSHOT_VOLUME) {
             VolumeKey volume = require(job.volume(), "volume");
-            store.locked(volume, () -> store.copy(volume, job.id(), job.passphrase()));
-            store.export(volume, job.id());
+            store.locked(volume, () -> store.copies().make(volume, job.id(), job.passphrase()));
+            store.copies().export(volume, job.id());
         }
         slots.acquire();
         try {
@@ -131,7 +131,9 @@ final class Jobs {
         return switch (job.kind()) {
             case SNAPSHOT_VOLUME ->
                 restic.backUpImage(
-                        job.repository(), job.id(), store.copyDirectory(require(job.volume(), "volume"), job.id()));
+                        job.repository(),
+                        job.id(),
+                        store.copies().directory(require(job.volume(), "volume"), job.id()));
             case BACK_UP_DIRECTORY ->
                 directories.backUp(job.id(), require(job.directory(), "directory"), job.repository());
             case RESTORE_DIRECTORY -> {

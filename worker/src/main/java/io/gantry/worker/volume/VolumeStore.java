@@ -16,12 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,10 +40,10 @@ public final class VolumeStore {
     /** Holds the size of an encrypted volume, whose image cannot be seen while it is locked. */
     private static final String SIZE = "size";
 
-    private static final String COPIES = "copies";
+    static final String COPIES = "copies";
 
     /** Left free for the volumes in use, which get I/O errors when the disk is full. */
-    private static final long RESERVED_BYTES = 256 << 20;
+    static final long RESERVED_BYTES = 256 << 20;
 
     private static final Pattern NAME = Pattern.compile("([\\w-]{1,100})\\.(\\d{1,18})");
 
@@ -60,14 +57,13 @@ public final class VolumeStore {
     /** The listed volumes of which Ceph has said that it has no image, with the epoch in which it did. */
     private final Map<VolumeKey, Long> absent = new ConcurrentHashMap<>();
 
+    private final VolumeCopies copies;
     private final KeyedLocks<VolumeKey> locks = new KeyedLocks<>();
-
-    /** The size of the copies in progress, which must fit on the disk together. */
-    private final AtomicLong copyingBytes = new AtomicLong();
 
     VolumeStore(VolumeSettings settings, BlockEncryption encryption) {
         this.encryption = encryption;
         this.settings = settings;
+        copies = new VolumeCopies(this, settings);
         try {
             ceph = settings.ceph() == null ? null : Ceph.of(settings.ceph());
         } catch (IOException invalid) {
@@ -157,7 +153,7 @@ public final class VolumeStore {
         return name.matches() ? new VolumeKey(name.group(1), Long.parseLong(name.group(2))) : null;
     }
 
-    private static String name(VolumeKey key) throws VolumeException {
+    static String name(VolumeKey key) throws VolumeException {
         if (!isValid(key)) {
             throw new VolumeException("the id or generation of the volume is not valid");
         }
@@ -168,7 +164,7 @@ public final class VolumeStore {
         return images.resolve(name(key));
     }
 
-    private EncryptedDirectory encrypted(VolumeKey key) throws VolumeException {
+    EncryptedDirectory encrypted(VolumeKey key) throws VolumeException {
         return new EncryptedDirectory(home(key), disk(home(key), ceph), encryption);
     }
 
@@ -183,7 +179,7 @@ public final class VolumeStore {
         return new CephDisk(ceph, home(key));
     }
 
-    private CephImages cephImages(VolumeKey key) throws VolumeException {
+    CephImages cephImages(VolumeKey key) throws VolumeException {
         return new CephImages(cephDisk(key).ceph());
     }
 
@@ -261,7 +257,7 @@ public final class VolumeStore {
     }
 
     /** Opens a volume in Ceph that is not encrypted. */
-    private Path image(VolumeKey key) throws IOException, InterruptedException {
+    Path image(VolumeKey key) throws IOException, InterruptedException {
         return encrypted(key).exists()
                 ? encrypted(key).root().resolve(IMAGE)
                 : disk(home(key), ceph).open();
@@ -392,18 +388,18 @@ public final class VolumeStore {
         }
     }
 
-    private void requireSpace(long bytes) throws IOException {
+    void requireSpace(long bytes) throws IOException {
         if (freeBytes() < bytes + RESERVED_BYTES) {
             throw noSpace(bytes);
         }
     }
 
-    private VolumeException noSpace(long bytes) throws IOException {
+    VolumeException noSpace(long bytes) throws IOException {
         return new VolumeException("the worker's disk is full: %s has %d MiB free and needs %d MiB"
                 .formatted(settings.directory(), freeBytes() >> 20, (bytes + RESERVED_BYTES) >> 20));
     }
 
-    private long requireSize(VolumeKey key) throws IOException {
+    long requireSize(VolumeKey key) throws IOException {
         Long size = sizeBytes(key);
         if (size == null) {
             throw new VolumeException("the volume " + key.id() + " is missing on the worker");
@@ -437,7 +433,7 @@ public final class VolumeStore {
     }
 
     /** Makes room for an encrypted volume and its copies, which may come to share no blocks. */
-    private void reserve(VolumeKey key, @Nullable VolumePassphrase passphrase, long bytes)
+    void reserve(VolumeKey key, @Nullable VolumePassphrase passphrase, long bytes)
             throws IOException, InterruptedException {
         EncryptedDirectory encrypted = encrypted(key);
         encrypted.unlock(passphrase);
@@ -454,7 +450,7 @@ public final class VolumeStore {
         LoopMounts.mount(image(key), directory("mounts").resolve(name(key)));
     }
 
-    private void closeIfBroken(VolumeKey key) throws IOException, InterruptedException {
+    void closeIfBroken(VolumeKey key) throws IOException, InterruptedException {
         if (isShared(key) && cephDisk(key).isBroken()) {
             lock(key);
         }
@@ -469,114 +465,8 @@ public final class VolumeStore {
         LoopMounts.unmount(mountPoint(key));
     }
 
-    /** Holds the copy of a volume for a job. That of an encrypted volume is encrypted with it. */
-    Path copyDirectory(VolumeKey key, String job) throws VolumeException {
-        return (encrypted(key).exists() ? encrypted(key).root() : settings.directory())
-                .resolve(COPIES)
-                .resolve(job);
-    }
-
-    /** The directories of all copies but those in locked volumes and in Ceph, named after their jobs. */
-    List<Path> copies() throws IOException {
-        var all = new ArrayList<>(list(path(COPIES)));
-        for (VolumeKey key : keys()) {
-            if (!isShared(key)) {
-                all.addAll(list(encrypted(key).root().resolve(COPIES)));
-            }
-        }
-        return all;
-    }
-
-    /**
-     * Makes a crash-consistent copy of a volume's image, once for a job, so that waiting, retries and restarts keep its
-     * point in time.
-     */
-    void copy(VolumeKey key, String job, @Nullable VolumePassphrase passphrase)
-            throws IOException, InterruptedException {
-        boolean isEncrypted = encrypted(key).exists();
-        if (isEncrypted) {
-            closeIfBroken(key);
-            encrypted(key).unlock(passphrase);
-        }
-        Path directory = copyDirectory(key, job);
-        if (Files.exists(directory.resolve(IMAGE))) {
-            return;
-        }
-        long size = requireSize(key);
-        if (isShared(key) && !isEncrypted) {
-            // Opening it fences a writer that was given up.
-            closeIfBroken(key);
-            cephDisk(key).open();
-            cephImages(key).snapshot(name(key), job, mountPoint(key), settings.freezeLimit());
-            return;
-        }
-        if (isEncrypted) {
-            reserve(key, passphrase, size);
-        }
-        writeCopy(directory, partial -> copyImage(key, partial));
-    }
-
-    /** Completes the {@link #copy} of a volume in Ceph. It needs no lock, so a task can start meanwhile. */
-    void export(VolumeKey key, String job) throws IOException, InterruptedException {
-        Path directory = copyDirectory(key, job);
-        if (isShared(key) && !Files.exists(directory.resolve(IMAGE))) {
-            long used = Math.min(requireSize(key), cephImages(key).usedBytes(name(key)));
-            try {
-                requireSpace(copyingBytes.addAndGet(used));
-                writeCopy(directory, partial -> cephImages(key).export(name(key), job, partial));
-            } finally {
-                copyingBytes.addAndGet(-used);
-            }
-            cephImages(key).removeSnapshot(name(key), job);
-        }
-    }
-
-    /** Thaws a volume in Ceph, and removes what ended jobs have left there. */
-    void removeSharedCopies(VolumeKey key, Predicate<String> hasEnded) throws IOException, InterruptedException {
-        LoopMounts.thaw(mountPoint(key));
-        for (Path copy : list(encrypted(key).root().resolve(COPIES))) {
-            if (hasEnded.test(copy.getFileName().toString())) {
-                deleteTree(copy);
-            }
-        }
-        for (String job : cephImages(key).snapshots(name(key))) {
-            if (hasEnded.test(job)) {
-                cephImages(key).removeSnapshot(name(key), job);
-            }
-        }
-    }
-
-    private interface FileWriter {
-        void write(Path file) throws IOException, InterruptedException;
-    }
-
-    private static void writeCopy(Path directory, FileWriter writer) throws IOException, InterruptedException {
-        PrivateDirectory.ensure(directory.resolve("..").normalize());
-        Files.createDirectories(directory);
-        Path partial = directory.resolve(IMAGE + ".partial");
-        try {
-            Files.deleteIfExists(partial);
-            writer.write(partial);
-            DirectoryCheck.syncAll(directory);
-            Files.move(partial, directory.resolve(IMAGE), StandardCopyOption.ATOMIC_MOVE);
-            DirectoryCheck.sync(directory);
-            DirectoryCheck.syncParent(directory);
-        } finally {
-            Files.deleteIfExists(partial);
-        }
-    }
-
-    private void copyImage(VolumeKey key, Path copy) throws IOException, InterruptedException {
-        long used = 512 * Long.parseLong(Programs.run("stat", "--format=%b", image(key)));
-        long needed = copyingBytes.addAndGet(used);
-        try {
-            boolean fits = freeBytes() >= needed + RESERVED_BYTES;
-            if (!LoopMounts.copy(image(key), mountPoint(key), copy, fits, settings.freezeLimit())) {
-                throw noSpace(needed);
-            }
-        } finally {
-            copyingBytes.addAndGet(-used);
-        }
+    VolumeCopies copies() {
+        return copies;
     }
 
     void delete(VolumeKey key) throws IOException, InterruptedException {

@@ -55,6 +55,11 @@ public record WriterRegistry(Image image, long epoch) {
         return connected;
     }
 
+    /** The addresses of all clients that an image's metadata names. */
+    static List<String> addresses(Map<String, String> metadata) {
+        return entries(metadata).values().stream().flatMap(List::stream).toList();
+    }
+
     /** Whether the metadata has this attachment's entry, which a later one removes once it has fenced it. */
     boolean isIn(Map<String, String> metadata) {
         return metadata.containsKey(PREFIX + epoch);
@@ -80,17 +85,22 @@ public record WriterRegistry(Image image, long epoch) {
 
     /** Throws if a later attachment has an entry. */
     private SortedMap<Long, List<String>> entries() throws IOException, InterruptedException {
+        SortedMap<Long, List<String>> entries = entries(image.metadata());
+        if (!entries.isEmpty() && entries.lastKey() > epoch) {
+            throw new VolumeException("another worker has attached the volume since");
+        }
+        return entries;
+    }
+
+    private static SortedMap<Long, List<String>> entries(Map<String, String> metadata) {
         var entries = new TreeMap<Long, List<String>>();
-        image.metadata().forEach((key, value) -> {
+        metadata.forEach((key, value) -> {
             if (key.matches(Pattern.quote(PREFIX) + "\\d{1,18}")) {
                 entries.put(
                         Long.parseLong(key.substring(PREFIX.length())),
                         value.equals(NO_ADDRESS) ? List.of() : List.of(value.split(" ")));
             }
         });
-        if (!entries.isEmpty() && entries.lastKey() > epoch) {
-            throw new VolumeException("another worker has attached the volume since");
-        }
         return entries;
     }
 }

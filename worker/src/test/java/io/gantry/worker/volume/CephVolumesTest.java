@@ -153,6 +153,19 @@ final class CephVolumesTest {
     }
 
     @Test
+    void anotherWorkerDeletesAVolumeThatALostOneStillHasOpen() throws Exception {
+        Path old = attach(first, CREATE, 1, "a");
+
+        second.send(List.of(desired(DesiredVolume.Intent.DELETE, 2, null)));
+
+        Await.THREADS.until(
+                "the deletion", () -> !ceph.admin("rbd ls " + TestCeph.POOL).contains(key.id() + '.'));
+        Process stale = write(old, "stale");
+        first.send(List.of());
+        assertThat(stale.waitFor()).isNotZero();
+    }
+
+    @Test
     void aReleasedVolumeMovesWithItsUnsyncedWritesAndNoFence() throws Exception {
         long fenced = blocklisted();
         shell(attach(first, CREATE, 1, "a"), "echo cached > log");

@@ -131,6 +131,7 @@ public final class Provisioning {
             }
         }
         name();
+        allMembers().forEach(this::isolateStoppedTasks);
         allMembers().filter(member -> !members.contains(member.number())).forEach(this::retire);
     }
 
@@ -215,6 +216,17 @@ public final class Provisioning {
         }
     }
 
+    /** The task of a lost worker keeps its interface, whose security groups could otherwise not be deleted. */
+    private void isolateStoppedTasks(ServerCopy member) {
+        ecs.tasksOf(member.key())
+                .filter(task -> !task.alive())
+                .flatMap(task ->
+                        Stream.ofNullable(TaskInterfaces.of(state, task.id().toString())))
+                .filter(attached -> !attached.groups().isEmpty())
+                .forEach(attached ->
+                        commands.add(new PutResource(TaskInterfaces.withGroups(state, attached, List.of()))));
+    }
+
     private void name() {
         Resource<ServiceName> row = ServiceName.TYPE.find(state, spec.id());
         var wanted =
@@ -237,6 +249,7 @@ public final class Provisioning {
     }
 
     private void remove(boolean withoutBalancer) {
+        allMembers().forEach(this::isolateStoppedTasks);
         allMembers().forEach(this::retire);
         definitions().forEach(this::delete);
         if (ServiceName.TYPE.find(state, spec.id()) != null) {

@@ -1,0 +1,140 @@
+package io.gantry.worker.volume;
+
+import io.gantry.common.disk.DirectoryCheck;
+import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.common.volume.VolumeKey;
+import io.gantry.common.volume.VolumePassphrase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The copies of volumes from which jobs upload snapshots. */
+final class VolumeCopies {
+
+    private final VolumeStore store;
+    private final VolumeSettings settings;
+
+    /** The size of the copies in progress, which must fit on the disk together. */
+    private final AtomicLong copyingBytes = new AtomicLong();
+
+    VolumeCopies(VolumeStore store, VolumeSettings settings) {
+        this.store = store;
+        this.settings = settings;
+    }
+
+    /** Holds the copy of a volume for a job. That of an encrypted volume is encrypted with it. */
+    Path directory(VolumeKey key, String job) throws VolumeException {
+        return (store.encrypted(key).exists() ? store.encrypted(key).root() : settings.directory())
+                .resolve(VolumeStore.COPIES)
+                .resolve(job);
+    }
+
+    /** The directories of all copies but those in locked volumes and in Ceph, named after their jobs. */
+    List<Path> all() throws IOException {
+        var all = new ArrayList<>(VolumeStore.list(store.path(VolumeStore.COPIES)));
+        for (VolumeKey key : store.keys()) {
+            if (!store.isShared(key)) {
+                all.addAll(VolumeStore.list(store.encrypted(key).root().resolve(VolumeStore.COPIES)));
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Makes a crash-consistent copy of a volume's image, once for a job, so that waiting, retries and restarts keep its
+     * point in time.
+     */
+    void make(VolumeKey key, String job, @Nullable VolumePassphrase passphrase)
+            throws IOException, InterruptedException {
+        boolean isEncrypted = store.encrypted(key).exists();
+        if (isEncrypted) {
+            store.closeIfBroken(key);
+            store.encrypted(key).unlock(passphrase);
+        }
+        Path directory = directory(key, job);
+        if (Files.exists(directory.resolve(VolumeStore.IMAGE))) {
+            return;
+        }
+        long size = store.requireSize(key);
+        if (store.isShared(key) && !isEncrypted) {
+            // Opening it fences a writer that was given up.
+            store.closeIfBroken(key);
+            store.cephDisk(key).open();
+            store.cephImages(key).snapshot(VolumeStore.name(key), job, store.mountPoint(key), settings.freezeLimit());
+            return;
+        }
+        if (isEncrypted) {
+            store.reserve(key, passphrase, size);
+        }
+        writeCopy(directory, partial -> copyImage(key, partial));
+    }
+
+    /** Completes the {@link #make copy} of a volume in Ceph. It needs no lock, so a task can start meanwhile. */
+    void export(VolumeKey key, String job) throws IOException, InterruptedException {
+        Path directory = directory(key, job);
+        if (store.isShared(key) && !Files.exists(directory.resolve(VolumeStore.IMAGE))) {
+            long used = Math.min(store.requireSize(key), store.cephImages(key).usedBytes(VolumeStore.name(key)));
+            try {
+                store.requireSpace(copyingBytes.addAndGet(used));
+                writeCopy(directory, partial -> store.cephImages(key).export(VolumeStore.name(key), job, partial));
+            } finally {
+                copyingBytes.addAndGet(-used);
+            }
+            store.cephImages(key).removeSnapshot(VolumeStore.name(key), job);
+        }
+    }
+
+    /** Thaws a volume in Ceph, and removes what ended jobs have left there. */
+    void removeShared(VolumeKey key, Predicate<String> hasEnded) throws IOException, InterruptedException {
+        LoopMounts.thaw(store.mountPoint(key));
+        for (Path copy : VolumeStore.list(store.encrypted(key).root().resolve(VolumeStore.COPIES))) {
+            if (hasEnded.test(copy.getFileName().toString())) {
+                VolumeStore.deleteTree(copy);
+            }
+        }
+        for (String job : store.cephImages(key).snapshots(VolumeStore.name(key))) {
+            if (hasEnded.test(job)) {
+                store.cephImages(key).removeSnapshot(VolumeStore.name(key), job);
+            }
+        }
+    }
+
+    private interface FileWriter {
+        void write(Path file) throws IOException, InterruptedException;
+    }
+
+    private static void writeCopy(Path directory, FileWriter writer) throws IOException, InterruptedException {
+        PrivateDirectory.ensure(directory.resolve("..").normalize());
+        Files.createDirectories(directory);
+        Path partial = directory.resolve(VolumeStore.IMAGE + ".partial");
+        try {
+            Files.deleteIfExists(partial);
+            writer.write(partial);
+            DirectoryCheck.syncAll(directory);
+            Files.move(partial, directory.resolve(VolumeStore.IMAGE), StandardCopyOption.ATOMIC_MOVE);
+            DirectoryCheck.sync(directory);
+            DirectoryCheck.syncParent(directory);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private void copyImage(VolumeKey key, Path copy) throws IOException, InterruptedException {
+        long used = 512 * Long.parseLong(Programs.run("stat", "--format=%b", store.image(key)));
+        long needed = copyingBytes.addAndGet(used);
+        try {
+            boolean fits = store.freeBytes() >= needed + VolumeStore.RESERVED_BYTES;
+            if (!LoopMounts.copy(store.image(key), store.mountPoint(key), copy, fits, settings.freezeLimit())) {
+                throw store.noSpace(needed);
+            }
+        } finally {
+            copyingBytes.addAndGet(-used);
+        }
+    }
+}
