@@ -34,9 +34,26 @@ public record ServerSpec(
         Map<String, String> ownerTags) {
     private static final int BURSTABLE_UNITS_PER_VCPU = 128;
 
-    /** Its volumes. A snapshot fills the first one. */
+    /** Its volumes. A snapshot fills the first one, and the engine then replays its log up to a target, if any. */
     public record Storage(
-            int sizeGib, boolean encrypted, @Nullable String snapshotId) {}
+            int sizeGib,
+            boolean encrypted,
+            @Nullable String snapshotId,
+            @Nullable Target target) {
+
+        public Storage(int sizeGib, boolean encrypted, @Nullable String snapshotId) {
+            this(sizeGib, encrypted, snapshotId, null);
+        }
+
+        /** Stored fingerprints depend on this text. */
+        @Override
+        public String toString() {
+            return "Storage[sizeGib=" + sizeGib + ", encrypted=" + encrypted + ", snapshotId=" + snapshotId + ']';
+        }
+    }
+
+    /** A point in time on one of PostgreSQL's timelines. */
+    public record Target(int timeline, long millis) {}
 
     /** Where clients reach it. */
     public record Network(

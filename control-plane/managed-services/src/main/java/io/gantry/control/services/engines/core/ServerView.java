@@ -25,7 +25,13 @@ public record ServerView(State state, ServerSpec spec) {
         Resource<Server> row = row();
         return row != null
                 ? row.model()
-                : new Server(Roles.FIRST, 0, "", spec.storage().snapshotId() != null, 0, Server.Status.NEW);
+                : new Server(
+                        Roles.FIRST,
+                        0,
+                        "",
+                        spec.storage().snapshotId() != null && spec.storage().target() == null,
+                        0,
+                        Server.Status.NEW);
     }
 
     public ServerCopy member(int number) {

@@ -5,6 +5,7 @@ import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +47,17 @@ public final class DesiredState {
         Roles roles = server.roles();
         int memory = spec.size().memoryMib();
         var values = new TreeMap<String, Object>();
-        values.put("initialize", !server.initialized());
+        ServerSpec.Target target = spec.storage().target();
+        values.put("initialize", !server.initialized() && target == null);
+        if (!server.initialized() && target != null) {
+            values.put("target_timeline", target.timeline());
+            values.put(
+                    "target_time",
+                    Instant.ofEpochMilli(target.millis())
+                            .toString()
+                            .replace('T', ' ')
+                            .replace("Z", "+00"));
+        }
         values.put("start", spec.intent().restarts() + "/" + spec.network().port());
         values.put("port", spec.network().port());
         values.put("tls", spec.access().requiresTls() ? "required" : "optional");
