@@ -55,9 +55,37 @@ public record ServerSpec(
     /** A point in time on one of PostgreSQL's timelines. */
     public record Target(int timeline, long millis) {}
 
-    /** Where clients reach it. */
+    /**
+     * Where clients reach it.
+     *
+     * @param readerNames lead to the standby while that is in sync, and otherwise to the primary
+     */
     public record Network(
-            String vpcId, List<String> subnets, List<String> groups, int port, boolean isPublic, List<String> names) {}
+            String vpcId,
+            List<String> subnets,
+            List<String> groups,
+            int port,
+            boolean isPublic,
+            List<String> names,
+            List<String> readerNames) {
+        public Network(
+                String vpcId,
+                List<String> subnets,
+                List<String> groups,
+                int port,
+                boolean isPublic,
+                List<String> names) {
+            this(vpcId, subnets, groups, port, isPublic, names, List.of());
+        }
+
+        /** Stored fingerprints depend on this text. */
+        @Override
+        public String toString() {
+            return "Network[vpcId=" + vpcId + ", subnets=" + subnets + ", groups=" + groups + ", port=" + port
+                    + ", isPublic=" + isPublic + ", names=" + names
+                    + (readerNames.isEmpty() ? "" : ", readerNames=" + readerNames) + ']';
+        }
+    }
 
     /** How clients log in. */
     public record Access(String username, String database, Passwords passwords, boolean requiresTls) {}

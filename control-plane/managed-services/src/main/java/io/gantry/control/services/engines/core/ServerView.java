@@ -3,6 +3,7 @@ package io.gantry.control.services.engines.core;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbState;
 import java.util.ArrayList;
@@ -92,6 +93,7 @@ public record ServerView(State state, ServerSpec spec) {
     /** The names and addresses in its certificate. */
     public List<String> hosts() {
         var hosts = new ArrayList<>(spec.network().names());
+        hosts.addAll(spec.network().readerNames());
         String address = publicAddress();
         if (address != null) {
             hosts.add(address);
@@ -112,6 +114,16 @@ public record ServerView(State state, ServerSpec spec) {
     /** Clients get no address while the server could still be initialized again. */
     public @Nullable String address() {
         return server().initialized() ? primary().address() : null;
+    }
+
+    /** The address of its reader names. */
+    public @Nullable String readerAddress() {
+        Task task = standby().task();
+        boolean serves = server().roles().replication() == Roles.Replication.IN_SYNC
+                && task != null
+                && task.wanted()
+                && task.last() == Task.Status.RUNNING;
+        return serves ? standby().address() : address();
     }
 
     /** The address of its load balancer; null without one. */

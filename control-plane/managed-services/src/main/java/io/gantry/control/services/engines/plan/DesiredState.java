@@ -71,6 +71,9 @@ public final class DesiredState {
                 spec.parameters().entrySet().stream()
                         .map(each -> each.getKey() + '=' + Parameters.evaluate(each.getValue(), memory))
                         .collect(Collectors.joining("\n")));
+        if (!spec.network().readerNames().isEmpty()) {
+            values.put("serves_reads", true);
+        }
         values.put("has_standby", roles.standby() != 0);
         values.put("standby_name", "standby_" + roles.epoch() + '_' + roles.standby());
         values.put("synchronous", roles.replication() != Roles.Replication.ASYNCHRONOUS);

@@ -39,6 +39,8 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 
 /** Plans the changes that give a server its security group, services, volumes and names, or remove them. */
 public final class Provisioning {
+    private static final String READER_SUFFIX = "-reader";
+
     private final ServerView view;
     private final ServerSpec spec;
     private final State state;
@@ -228,15 +230,26 @@ public final class Provisioning {
     }
 
     private void name() {
-        Resource<ServiceName> row = ServiceName.TYPE.find(state, spec.id());
-        var wanted =
-                new ServiceName(spec.network().names(), spec.network().vpcId(), view.address(), view.publicAddress());
-        if (row == null || !row.model().equals(wanted)) {
+        name(spec.id(), spec.network().names(), view.address());
+        name(spec.id() + READER_SUFFIX, spec.network().readerNames(), view.readerAddress());
+    }
+
+    private void name(String id, List<String> names, @Nullable String address) {
+        Resource<ServiceName> row = ServiceName.TYPE.find(state, id);
+        var wanted = new ServiceName(names, spec.network().vpcId(), address, view.publicAddress());
+        if (names.isEmpty()) {
+            deleteName(id);
+        } else if (row == null || !row.model().equals(wanted)) {
             commands.add(new PutResource(
                     row == null
-                            ? Resource.of(spec.id(), wanted)
-                                    .withReferences(List.of(EngineState.SERVERS.reference(spec.id())))
+                            ? Resource.of(id, wanted).withReferences(List.of(EngineState.SERVERS.reference(spec.id())))
                             : row.withModel(wanted)));
+        }
+    }
+
+    private void deleteName(String id) {
+        if (ServiceName.TYPE.find(state, id) != null) {
+            commands.add(ServiceName.TYPE.deletion(id));
         }
     }
 
@@ -252,9 +265,8 @@ public final class Provisioning {
         allMembers().forEach(this::isolateStoppedTasks);
         allMembers().forEach(this::retire);
         definitions().forEach(this::delete);
-        if (ServiceName.TYPE.find(state, spec.id()) != null) {
-            commands.add(ServiceName.TYPE.deletion(spec.id()));
-        }
+        deleteName(spec.id());
+        deleteName(spec.id() + READER_SUFFIX);
         if (!commands.isEmpty() || !withoutBalancer || allMembers().anyMatch(member -> member.volume() != null)) {
             return;
         }
