@@ -96,8 +96,10 @@ install_proxy_peers() {
     /usr/bin/python3 -c 'import grpc' 2>/dev/null || install_packages python3-grpcio
 }
 
+# With SYSTEMD_OFFLINE, systemctl ignores the packages' requests to start their services.
 install_ceph() {
-    require_commands ceph-mon:ceph-mon ceph-osd:ceph-osd rbd:ceph-common rbd-fuse:rbd-fuse
+    SYSTEMD_OFFLINE=1 require_commands ceph-mon:ceph-mon ceph-osd:ceph-osd rbd:ceph-common rbd-fuse:rbd-fuse \
+        ceph-mds:ceph-mds ceph-fuse:ceph-fuse radosgw:radosgw
 }
 
 install_skopeo() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
+import io.gantry.common.volume.TestCephServices;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.net.URI;
@@ -60,6 +61,20 @@ final class DisasterRecoveryIT {
     void everythingIsBackAfterAllMachinesAreWiped() throws Exception {
         int s3Port = TestPorts.reserve(SeaweedFs.PORTS);
         try (var _ = new SeaweedFs(directory, s3Port, KEY, SECRET)) {
+            wipeAndRestore(s3Port);
+        }
+    }
+
+    @Test
+    @Tag("ceph")
+    void everythingIsBackFromTheGatewayOfCeph() throws Exception {
+        try (var ceph = new TestCephServices(directory.resolve("ceph"))) {
+            wipeAndRestore(ceph.startGateway(KEY, SECRET));
+        }
+    }
+
+    private void wipeAndRestore(int s3Port) throws Exception {
+        try {
             createBucket(s3Port);
             String output = drill("http://127.0.0.1:" + s3Port + "/bucket/gantry");
             Matcher before =
@@ -78,7 +93,7 @@ final class DisasterRecoveryIT {
                 .endpointOverride(URI.create("http://127.0.0.1:" + port))
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
                 .build()) {
-            Await.PROCESSES.value("SeaweedFS creates a bucket", () -> {
+            Await.PROCESSES.value("the store creates a bucket", () -> {
                 try {
                     return s3.createBucket(r -> r.bucket("bucket"));
                 } catch (SdkException starting) {

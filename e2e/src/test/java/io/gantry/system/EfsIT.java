@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
+import io.gantry.common.volume.TestCephServices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,8 +22,7 @@ import software.amazon.awssdk.services.ecs.model.EFSVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.efs.EfsClient;
 
-/** Fargate tasks share a file system on a SeaweedFS mount. */
-@Tag("storage")
+/** Fargate tasks share a file system on a mount of SeaweedFS or CephFS. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class EfsIT {
     private static final String REGION = "ap-southeast-4";
@@ -33,19 +33,41 @@ final class EfsIT {
     private String subnet;
     private String id;
 
+    private interface Mounter {
+        AutoCloseable mount(Path mountPoint) throws Exception;
+    }
+
     @Test
+    @Tag("storage")
     void tasksShareAFileSystemOnSeaweedFs(@TempDir Path directory) throws Exception {
+        try (var seaweed = new SeaweedFs(directory, TestPorts.reserve(SeaweedFs.PORTS), "key", "secret")) {
+            shareAFileSystem(seaweed::mount);
+        }
+    }
+
+    @Test
+    @Tag("ceph")
+    void tasksShareAFileSystemOnCephFs(@TempDir Path directory) throws Exception {
+        // CephIT gives the installation other settings, and may run before or after this.
+        SharedInstallation.discard();
+        try (var ceph = new TestCephServices(directory)) {
+            shareAFileSystem(ceph::mount);
+        } finally {
+            SharedInstallation.discard();
+        }
+    }
+
+    private void shareAFileSystem(Mounter fileSystem) throws Exception {
         shared = SharedInstallation.get();
         ecs = shared.client(EcsClient.builder(), 1, REGION);
         efs = shared.client(EfsClient.builder(), 1, REGION);
         Path mountPoint = shared.gantry.home().resolve("data/efs");
         Path marker = mountPoint.resolve(".gantry-efs");
-        int port = TestPorts.reserve(SeaweedFs.PORTS);
         awaitWorkersWithTheDirectory(true);
         Files.delete(marker);
-        try (var seaweed = new SeaweedFs(directory, port, "key", "secret")) {
+        try {
             awaitWorkersWithTheDirectory(false);
-            try (var _ = seaweed.mount(mountPoint)) {
+            try (var _ = fileSystem.mount(mountPoint)) {
                 Files.createFile(marker);
                 awaitWorkersWithTheDirectory(true);
                 useAndDeleteAFileSystem(mountPoint);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
+import io.gantry.common.volume.TestCephServices;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.aws.blob.S3BlobStore;
@@ -176,10 +177,22 @@ class LogStorageTest {
     @Test
     @Tag("slow")
     void eventsAreKeptInSeaweedFs() throws Exception {
-        int s3Port = port(1);
+        try (var _ = new SeaweedFs(directory, port(1), KEY, SECRET)) {
+            keepEventsIn(port(1));
+        }
+    }
+
+    @Test
+    @Tag("ceph")
+    void eventsAreKeptInTheGatewayOfCeph() throws Exception {
+        try (var ceph = new TestCephServices(directory.resolve("ceph"))) {
+            keepEventsIn(ceph.startGateway(KEY, SECRET));
+        }
+    }
+
+    private void keepEventsIn(int s3Port) throws Exception {
         String url = "http://127.0.0.1:" + s3Port + "/bucket/gantry";
-        try (var _ = new SeaweedFs(directory, s3Port, KEY, SECRET);
-                var s3 = client(S3Client.builder().forcePathStyle(true), s3Port);
+        try (var s3 = client(S3Client.builder().forcePathStyle(true), s3Port);
                 var store = new S3BlobStore(
                         new S3BlobStore.Config(S3BlobStore.Location.parse(url), "us-east-1", KEY, SECRET))) {
             retry(() -> s3.createBucket(r -> r.bucket("bucket")));

@@ -87,6 +87,15 @@ final class SharedInstallation {
         moreSettings = variables;
     }
 
+    /** Stops it if it has started, so that the next {@link #get} starts a new one without special settings. */
+    static synchronized void discard() {
+        if (started != null) {
+            started.stop();
+        }
+        started = null;
+        moreSettings = Map.of();
+    }
+
     /** Takes effect at the next {@link #get}, so that consecutive strict tests share one restart. */
     static synchronized void useStrictIam(boolean strict) {
         wantsStrictIam = strict;
