@@ -28,9 +28,17 @@ public record Ceph(CephSettings settings, String user, String fsid) {
 
     private static final int MAX_CONFIG_BYTES = 1 << 20;
     private static final Pattern FSID =
-            Pattern.compile("(?im)^\\h*fsid\\h*=\\h*\"?(\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12})");
-    private static final Pattern OWN_USER = Pattern.compile("(?m)^\\x{FEFF}?\\h*\\[\\h*client\\.gantry\\h*]");
+            Pattern.compile("(?im)^\\h*fsid\\h*=\\h*[\"']?(\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12})");
+    private static final Pattern OWN_USER =
+            Pattern.compile("(?im)^\\x{FEFF}?\\h*(\\[\\h*client\\h*\\.\\h*gantry\\h*])");
 
+    /**
+     * How rbd and ceph reject a configuration file. Debian's build aborts in its parser on characters outside ASCII.
+     */
+    private static final Pattern PARSE_ERROR =
+            Pattern.compile("error reading config file|conf_read_file|strict_ischar");
+
+    private static final Pattern LINE_NUMBER = Pattern.compile("line \\d+");
     private static final int TIMEOUT_SECONDS = 10;
 
     /** Outlasts any pause of a machine. Ceph's default is an hour. */
@@ -54,15 +62,23 @@ public record Ceph(CephSettings settings, String user, String fsid) {
         } catch (IOException unreadable) {
             throw new IOException("ceph-config " + settings.config() + " cannot be read", unreadable);
         }
-        Matcher fsid = FSID.matcher(text);
-        if (!fsid.find()) {
+        List<String> fsids =
+                FSID.matcher(text).results().map(each -> each.group(1)).toList();
+        if (fsids.isEmpty()) {
             throw new IOException("ceph-config " + settings.config()
                     + " names no fsid in UTF-8; \"ceph config generate-minimal-conf\" writes a complete file");
         }
+        List<String> headers =
+                OWN_USER.matcher(text).results().map(each -> each.group(1)).toList();
+        if (!headers.stream().allMatch("[client.gantry]"::equals)) {
+            throw new IOException("ceph-config " + settings.config()
+                    + " has a section that Ceph would ignore; write [client.gantry] in lower case and without spaces");
+        }
+        // Like Ceph, this takes the last value of a repeated key.
         return new Ceph(
                 settings,
-                OWN_USER.matcher(text).find() ? "gantry" : "admin",
-                fsid.group(1).toLowerCase(Locale.ROOT));
+                headers.isEmpty() ? "admin" : "gantry",
+                fsids.getLast().toLowerCase(Locale.ROOT));
     }
 
     /** Equal on all workers that reach the same images. */
@@ -117,6 +133,13 @@ public record Ceph(CephSettings settings, String user, String fsid) {
         String errors = result.errors().strip();
         if (result.status() == ETIMEDOUT || result.status() < 0 || errors.contains("timed out")) {
             throw new VolumeException(Retry.ALWAYS, "Ceph does not answer");
+        }
+        if (PARSE_ERROR.matcher(errors).find()) {
+            Matcher line = LINE_NUMBER.matcher(errors);
+            throw new VolumeException(
+                    Retry.ALWAYS,
+                    "Ceph cannot parse " + (line.find() ? line.group() + " of " : "")
+                            + "ceph-config; save it as ASCII without a byte order mark, do not indent section headers, and end its last line");
         }
         throw new VolumeException(
                 Retry.ALWAYS,

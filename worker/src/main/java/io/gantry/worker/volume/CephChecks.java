@@ -66,13 +66,14 @@ public final class CephChecks {
 
     private static void checkPool(Ceph ceph, List<Finding> findings) throws IOException, InterruptedException {
         CephSettings settings = ceph.settings();
+        // This comes first because rbd, unlike ceph, names a line that it cannot parse.
+        ceph.rbd("ls", settings.pool());
         String fsid = ceph.query("ceph", "fsid").path("fsid").asString("");
         if (!fsid.equals(ceph.fsid())) {
             findings.add(HostCheck.CEPH.error(
                     "the monitors belong to the cluster %s, but ceph-config names %s".formatted(fsid, ceph.fsid()),
                     "correct the file"));
         }
-        ceph.rbd("ls", settings.pool());
         JsonNode pool = ceph.query("ceph", "osd", "pool", "get", settings.pool(), "all");
         if (pool.path("size").asInt(0) < MIN_REPLICAS || pool.path("min_size").asInt(0) < 2) {
             findings.add(HostCheck.CEPH.warning(

@@ -12,6 +12,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The configuration file, as editors and Ceph's tools write it. */
@@ -31,7 +32,8 @@ final class CephTest {
             strings = {
                 "[global]\n\tfsid = ID\n[client.gantry]\n",
                 "\uFEFF[client.gantry]\r\n[global]\r\n# fsid = old\r\nfsid=\"ID\" ; ours\r\n",
-                "[ client.gantry ]\n[global]\nfsid  =  UPPER"
+                "[global]\nfsid = 11111111-1111-1111-1111-111111111111\nfsid\t=\t'ID'\n[client.gantry] # ours\n",
+                "[client.gantry]\n[global]\nfsid  =  UPPER"
             })
     void theClusterAndTheKeyAreFound(String text) throws IOException {
         Ceph ceph =
@@ -46,6 +48,25 @@ final class CephTest {
         assertThat(read("[global]\nfsid = " + FSID + "\n[client.crash]\n#[client.gantry]\n", StandardCharsets.UTF_8)
                         .user())
                 .isEqualTo("admin");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[ client.gantry ]", "[client.\tgantry]", "[Client.Gantry]"})
+    void aHeaderThatCephIgnoresIsRejected(String header) {
+        assertThatThrownBy(() -> read("[global]\nfsid = " + FSID + '\n' + header + '\n', StandardCharsets.UTF_8))
+                .hasMessageContaining("write [client.gantry]");
+    }
+
+    /** What Ceph 16 prints for a last line without an end, and for a byte order mark. */
+    @ParameterizedTest
+    @CsvSource({
+        "global_init: error reading config file. parse error: expected '<empty_line>' in line 6, line 6 of ceph-config",
+        "InvalidArgumentError('RADOS invalid argument (error calling conf_read_file)'), ceph-config",
+        "rbd: standard.hpp:129: Assertion `strict_ischar(ch)' failed., ceph-config"
+    })
+    void aFileThatCephRejectsIsNamedAsTheCause(String errors, String place) {
+        assertThatThrownBy(() -> Ceph.check(new Programs.Result(1, "", errors)))
+                .hasMessageStartingWith("Ceph cannot parse " + place);
     }
 
     @Test
