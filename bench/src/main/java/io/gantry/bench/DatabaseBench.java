@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,15 +46,51 @@ final class DatabaseBench implements Callable<Integer> {
     @Option(names = "--postgres", paramLabel = "VERSION", description = "the major version (default: ${DEFAULT-VALUE})")
     private int version = 17;
 
+    @ArgGroup(exclusive = false)
+    private @Nullable OnCeph ceph;
+
+    /** Picocli requires all of these options or none. */
+    private static final class OnCeph {
+        @Option(
+                names = "--ceph-config",
+                required = true,
+                paramLabel = "FILE",
+                description = "Ceph's configuration file")
+        private Path config = Path.of("");
+
+        @Option(
+                names = "--ceph-pool",
+                required = true,
+                paramLabel = "POOL",
+                description = "RBD pool for the instance's volume")
+        private String pool = "";
+
+        @Option(
+                names = "--plain-directory",
+                required = true,
+                paramLabel = "DIR",
+                description = "where an image of that pool is mounted, for the plain container")
+        private Path plainDirectory = Path.of("");
+
+        List<String> settings() {
+            return List.of("GANTRY_CEPH_CONFIG=" + config.toAbsolutePath(), "GANTRY_CEPH_POOL=" + pool);
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
         if (options.runs() < 1) {
             throw new Unprepared("--runs must be at least 1.");
         }
+        if (ceph != null && !Files.isDirectory(ceph.plainDirectory)) {
+            throw new Unprepared("--plain-directory must be a directory.");
+        }
         Report report = options.report("database", "a plain container");
         try (Scratch scratch = options.scratch()) {
-            String instance = startInstance(LocalInstallation.start(scratch, "up", 1, 1, "docker"));
-            String plain = startPlain(scratch, instance);
+            List<String> settings = ceph == null ? List.of() : ceph.settings();
+            Path data = ceph == null ? scratch.file("plain") : scratch.directoryIn(ceph.plainDirectory);
+            String instance = startInstance(LocalInstallation.start(scratch, settings, "up", 1, 1, "docker"));
+            String plain = startPlain(scratch, instance, data);
             pgbench(scratch, instance, "-i -q -s 10");
             pgbench(scratch, plain, "-i -q -s 10");
             for (var work : List.of(
@@ -104,7 +142,7 @@ final class DatabaseBench implements Callable<Integer> {
                 "label=com.amazonaws.ecs.task-definition-family=gantry." + id.toLowerCase(Locale.ROOT));
     }
 
-    private static String startPlain(Scratch scratch, String instance) throws Exception {
+    private static String startPlain(Scratch scratch, String instance, Path data) throws Exception {
         Path settings = Files.createDirectory(scratch.file("settings"));
         for (String file : List.of("engine.conf", "hba.conf", "server.crt", "server.key")) {
             docker(scratch, "cp", instance + ":/tmp/gantry/" + file, settings.toString());
@@ -118,7 +156,7 @@ final class DatabaseBench implements Callable<Integer> {
                 "-v",
                 settings + ":/tmp/gantry",
                 "-v",
-                scratch.file("plain") + ":/data",
+                data + ":/data",
                 docker(scratch, "inspect", "-f", "{{.Image}}", instance),
                 "-ec",
                 PLAIN_SERVER,

@@ -45,6 +45,13 @@ final class Scratch implements AutoCloseable {
         return directory.resolve(name);
     }
 
+    /** Creates a directory on another disk, which is also deleted at the end. */
+    Path directoryIn(Path parent) throws IOException {
+        Path created = Files.createTempDirectory(parent.toAbsolutePath(), "bench");
+        atTheEnd(() -> delete(created));
+        return created;
+    }
+
     /** Does that before the files go, and before whatever was to be done at the end so far. */
     void atTheEnd(Runnable ending) {
         endings.add(ending);
@@ -192,7 +199,11 @@ final class Scratch implements AutoCloseable {
             }
             return;
         }
-        try (Stream<Path> files = Files.walk(directory)) {
+        delete(directory);
+    }
+
+    private static void delete(Path tree) {
+        try (Stream<Path> files = Files.walk(tree)) {
             for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(each);
             }
