@@ -2,6 +2,7 @@ package io.gantry.bench;
 
 import static io.gantry.bench.Containers.docker;
 
+import io.gantry.worker.volume.VolumeStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +123,9 @@ final class DatabaseBench implements Callable<Integer> {
                                         .formatted(PASSWORD, version),
                         "DbiResourceId")
                 .getFirst();
+        if (ceph != null) {
+            installation.scratch().atTheEnd(() -> deleteInstance(installation, named));
+        }
         Poll.until("the instance", MAX_START_TIME, () -> {
             if (client.query("rds", named + "DescribeDBInstances", "Message")
                     .toString()
@@ -140,6 +144,18 @@ final class DatabaseBench implements Callable<Integer> {
                 "label=gantry.settings",
                 "-f",
                 "label=com.amazonaws.ecs.task-definition-family=gantry." + id.toLowerCase(Locale.ROOT));
+    }
+
+    /** Wiping the installation would leave the volume's image in Ceph. */
+    private static void deleteInstance(LocalInstallation installation, String named) {
+        Path volumes = installation.home().resolve("data/w1/volumes");
+        try {
+            new AwsClient(installation.api())
+                    .query("rds", named + "DeleteDBInstance&SkipFinalSnapshot=true", "DBInstanceStatus");
+            Poll.until("the deletion", () -> VolumeStore.volumeIds(volumes).isEmpty());
+        } catch (Exception failure) {
+            throw new IllegalStateException("the instance's image may remain in the Ceph pool", failure);
+        }
     }
 
     private static String startPlain(Scratch scratch, String instance, Path data) throws Exception {
