@@ -31,7 +31,11 @@ record CephDisk(@Nullable Ceph configured, Path home) implements Disk, WriterReg
     /** Ceph drops the watch of a client that pauses for 30 s, whose address would then be missed. */
     private static final Duration MAX_WATCH_DELAY = Duration.ofSeconds(20);
 
-    /** A mapped image. It may be written only once it has an {@code epoch} other than 0. */
+    /**
+     * A mapped image. It may be written only once it has an {@code epoch} other than 0.
+     *
+     * @param device empty from before the image is mapped until its device is known
+     */
     private record Mapping(String boot, RbdMapper mapper, String device, long epoch, List<String> addresses) {}
 
     static boolean isIn(Path home) {
@@ -82,20 +86,26 @@ record CephDisk(@Nullable Ceph configured, Path home) implements Disk, WriterReg
         }
     }
 
-    private void store(RbdMapper mapper, Path device, long epoch, List<String> addresses) throws IOException {
-        var mapping = new Mapping(Files.readString(BOOT_ID), mapper, device.toString(), epoch, addresses);
+    private void store(RbdMapper mapper, String device, long epoch, List<String> addresses) throws IOException {
+        var mapping = new Mapping(Files.readString(BOOT_ID), mapper, device, epoch, addresses);
         WholeFile.write(mappingFile(), AcsJson.mapper().writeValueAsBytes(mapping));
     }
 
     @Override
     public @Nullable Path lastOpened() throws IOException {
         Mapping mapping = mapping();
-        return mapping == null ? null : Path.of(mapping.device());
+        return mapping == null
+                        || mapping.device().isEmpty()
+                        || mapping.mapper().isRemoved(Path.of(mapping.device()), name())
+                ? null
+                : Path.of(mapping.device());
     }
 
     private @Nullable Path opened() throws IOException, InterruptedException {
         Mapping mapping = mapping();
-        return mapping != null && mapping.mapper().isMapped(Path.of(mapping.device()), name(), point())
+        return mapping != null
+                        && !mapping.device().isEmpty()
+                        && mapping.mapper().isMapped(Path.of(mapping.device()), name(), point())
                 ? Path.of(mapping.device())
                 : null;
     }
@@ -149,19 +159,24 @@ record CephDisk(@Nullable Ceph configured, Path home) implements Disk, WriterReg
         }
         List<String> addresses = new WriterRegistry(this, epoch).acquire(own, this::map);
         Mapping mapped = Check.present(mapping(), name());
-        store(mapped.mapper(), Path.of(mapped.device()), epoch, addresses);
+        store(mapped.mapper(), mapped.device(), epoch, addresses);
         return Path.of(mapped.device());
     }
 
-    /** Any other watcher is an earlier client, so fencing it with this one does no harm. */
     private List<String> map() throws IOException, InterruptedException {
         RbdMapper mapper = RbdMapper.detect();
         if (mapper == null) {
             throw new VolumeException("the worker has neither the kernel module rbd, nor rbd-nbd, nor rbd-fuse");
         }
+        store(mapper, "", 0, List.of());
         long began = System.nanoTime();
         Path device = mapper.map(ceph(), name(), point());
-        store(mapper, device, 0, List.of());
+        store(mapper, device.toString(), 0, List.of());
+        String address = mapper.address(device);
+        if (address != null) {
+            return List.of(address);
+        }
+        // Any other watcher is an earlier client, so fencing it with this one does no harm.
         List<String> addresses = ceph().watchers(name());
         if (addresses.isEmpty() || System.nanoTime() - began > MAX_WATCH_DELAY.toNanos()) {
             throw new VolumeException(Retry.ALWAYS, "Ceph is slow");
@@ -204,7 +219,9 @@ record CephDisk(@Nullable Ceph configured, Path home) implements Disk, WriterReg
 
     private void unmap() throws IOException, InterruptedException {
         Mapping mapping = mapping();
-        if (mapping != null) {
+        if (mapping != null && mapping.device().isEmpty()) {
+            mapping.mapper().unmapUnrecorded(name(), point());
+        } else if (mapping != null) {
             mapping.mapper().unmap(Path.of(mapping.device()), name(), point());
         }
         Files.deleteIfExists(mappingFile());

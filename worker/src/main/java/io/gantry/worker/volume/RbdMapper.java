@@ -5,10 +5,12 @@ import io.gantry.worker.runtime.Executables;
 import io.gantry.worker.volume.VolumeException.Retry;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ enum RbdMapper {
     NBD,
     FUSE;
 
+    private static final Path BLOCK_DEVICES = Path.of("/sys/block");
     private static final int MAX_UNMAP_ATTEMPTS = 25;
     private static final Duration UNMAP_DELAY = Duration.ofMillis(200);
 
@@ -50,15 +53,13 @@ enum RbdMapper {
      * @param point where FUSE mounts it
      */
     Path map(Ceph ceph, String image, Path point) throws IOException, InterruptedException {
-        var arguments = new ArrayList<Object>(ceph.identity());
         if (this != FUSE) {
-            arguments.addAll(List.of(
-                    "device",
-                    "map",
-                    type(),
-                    this == KERNEL ? "--options=noshare" : "--rbd-cache=false",
-                    ceph.spec(image)));
-            return Path.of(Ceph.check(Programs.pipe(Programs.command("rbd", arguments.toArray()))));
+            Programs.Result result = mapDevice(ceph, image, this == KERNEL ? "--options=noshare" : "--rbd-cache=false");
+            if (result.status() != 0 && result.errors().contains("ms_mode mismatch")) {
+                // The monitors speak only version 2 of Ceph's protocol, which kernels before 5.11 do not know.
+                result = mapDevice(ceph, image, "--options=noshare,ms_mode=prefer-crc");
+            }
+            return Path.of(Ceph.check(result));
         }
         removeFuse(point);
         Files.createDirectories(point);
@@ -79,25 +80,77 @@ enum RbdMapper {
                 Programs.command("losetup", "--find", "--show", "--direct-io=on", point.resolve(image)))));
     }
 
+    private Programs.Result mapDevice(Ceph ceph, String image, String option) throws IOException, InterruptedException {
+        var arguments = new ArrayList<Object>(ceph.identity());
+        arguments.addAll(List.of("device", "map", type(), option, ceph.spec(image)));
+        return Programs.pipe(Programs.command("rbd", arguments.toArray()));
+    }
+
+    /** The address of a device's client; null if only Ceph knows it. */
+    @Nullable String address(Path device) throws IOException {
+        return this == KERNEL ? attribute(device, "device/client_addr") : null;
+    }
+
+    /** Reads from sysfs. Null if the device is not mapped. */
+    private static @Nullable String attribute(Path device, String name) throws IOException {
+        try {
+            return Files.readString(BLOCK_DEVICES.resolve(device.getFileName()).resolve(name))
+                    .strip();
+        } catch (NoSuchFileException unmapped) {
+            return null;
+        }
+    }
+
+    /** Whether the kernel has removed a device of the image. Those of the other clients remain when these end. */
+    boolean isRemoved(Path device, String image) throws IOException {
+        return this == KERNEL && !image.equals(attribute(device, "device/name"));
+    }
+
     /** Whether a device still stands for the image, and has not been given to another one. */
     boolean isMapped(Path device, String image, Path point) throws IOException, InterruptedException {
-        if (this == FUSE) {
-            return LoopMounts.devicesBelow(point).contains(device.toString());
-        }
+        return switch (this) {
+            case KERNEL -> !isRemoved(device, image);
+            case NBD -> devices(image).contains(device);
+            case FUSE -> LoopMounts.devicesBelow(point).contains(device.toString());
+        };
+    }
+
+    private List<Path> devices(String image) throws IOException, InterruptedException {
         return AcsJson.mapper()
                 .readTree(Programs.run("rbd", "device", "list", type(), "--format=json"))
                 .valueStream()
-                .anyMatch(each -> each.path("device").asString().equals(device.toString())
-                        && each.path(this == KERNEL ? "name" : "image")
-                                .asString()
-                                .equals(image));
+                .filter(each ->
+                        each.path(this == KERNEL ? "name" : "image").asString().equals(image))
+                .map(each -> Path.of(each.path("device").asString()))
+                .toList();
+    }
+
+    /** Undoes a call of {@link #map} whose result is not known. */
+    void unmapUnrecorded(String image, Path point) throws IOException, InterruptedException {
+        if (this == FUSE) {
+            removeFuse(point);
+            return;
+        }
+        // The program outlives a worker that is killed.
+        if (processes("\\S*/rbd .* device map .*/" + Pattern.quote(image))
+                .findAny()
+                .isPresent()) {
+            throw new VolumeException(Retry.ALWAYS, "an earlier attempt to map the image has not ended");
+        }
+        for (Path device : devices(image)) {
+            // One that is mounted belongs to another worker on this machine.
+            if (Programs.run("lsblk", "--noheadings", "--output=MOUNTPOINT", device)
+                    .isEmpty()) {
+                unmap(device, image, point);
+            }
+        }
     }
 
     /** Returns once the client has ended. */
     void unmap(Path device, String image, Path point) throws IOException, InterruptedException {
         if (this == FUSE) {
             removeFuse(point);
-        } else if (isMapped(device, image, point)) {
+        } else if (isMapped(device, image, point) || hasDeadClient(device)) {
             // The kernel releases a device a moment after its last unmount.
             for (int attempt = 1; ; attempt++) {
                 Programs.Result result = Programs.pipe(Programs.command("rbd", "device", "unmap", type(), device));
@@ -108,6 +161,18 @@ enum RbdMapper {
                 Thread.sleep(UNMAP_DELAY);
             }
         }
+    }
+
+    /** A device whose rbd-nbd was killed is no longer listed, but stays in use until it is unmapped. */
+    private boolean hasDeadClient(Path device) throws IOException {
+        return this == NBD
+                && nbdClient(device)
+                        .filter(pid -> ProcessHandle.of(pid).isEmpty())
+                        .isPresent();
+    }
+
+    private static Optional<Long> nbdClient(Path device) throws IOException {
+        return Optional.ofNullable(attribute(device, "pid")).map(Long::valueOf);
     }
 
     /** Asks nothing of rbd-fuse, which can hang once it has been fenced. */
@@ -132,11 +197,12 @@ enum RbdMapper {
     }
 
     private static Stream<ProcessHandle> fuseProcesses(Path point) {
+        return processes("\\S*/rbd-fuse .* " + Pattern.quote(point.toString()));
+    }
+
+    private static Stream<ProcessHandle> processes(String commandLine) {
         return ProcessHandle.allProcesses()
-                .filter(process -> process.info()
-                        .commandLine()
-                        .orElse("")
-                        .matches("\\S*/rbd-fuse .* " + Pattern.quote(point.toString())));
+                .filter(process -> process.info().commandLine().orElse("").matches(commandLine));
     }
 
     /**
@@ -147,8 +213,7 @@ enum RbdMapper {
         if (this == FUSE) {
             fuseProcesses(point).forEach(ProcessHandle::destroyForcibly);
         } else if (this == NBD) {
-            Path pid = Path.of("/sys/block").resolve(device.getFileName()).resolve("pid");
-            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).ifPresent(ProcessHandle::destroyForcibly);
+            nbdClient(device).flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
         }
     }
 
