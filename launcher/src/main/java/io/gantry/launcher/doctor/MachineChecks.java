@@ -137,6 +137,9 @@ final class MachineChecks {
     private void checkHost(HostChecks host) {
         add(host.costly(), HostCheck.KERNEL, HostCheck.TOOLS);
         add(host.cheap(), HostCheck.DISK, HostCheck.FSYNC);
+        if (host.ceph() != null) {
+            add(List.of(), HostCheck.CEPH);
+        }
         if (host.engine() != HostChecks.ContainerEngineUse.NONE) {
             add(List.of(), HostCheck.CGROUPS, HostCheck.ENGINE);
         }
