@@ -8,7 +8,7 @@ target=$1
 root=$target/root
 control=$(dirname -- "${BASH_SOURCE[0]}")/../deploy/package/debian/control
 packages=(linux-image-cloud-amd64 systemd-sysv udev dbus kmod openssh-server ca-certificates curl procps
-    docker.io docker-cli podman ufw firewalld nfs-kernel-server busybox-static)
+    docker.io docker-cli podman ufw firewalld nfs-kernel-server busybox-static ceph-common)
 
 mkdir -p -- "$target"
 ssh-keygen -q -t ed25519 -N '' -C vm -f "$target/key"

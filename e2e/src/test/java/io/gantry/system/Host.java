@@ -86,6 +86,11 @@ final class Host {
         run("ip", "link", "set", "eth0", "up");
     }
 
+    /** The start of a command line that runs in this host's network, and in none of its other namespaces. */
+    List<String> enterNetwork() {
+        return List.of("nsenter", "--net", "--target=" + namespaces.pid());
+    }
+
     /** The command line that runs the packaged {@code gantry}. */
     static String[] gantry(String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));

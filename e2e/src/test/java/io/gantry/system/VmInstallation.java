@@ -41,6 +41,11 @@ final class VmInstallation implements AutoCloseable {
     }
 
     void start() throws IOException {
+        start(_ -> {}, "");
+    }
+
+    /** Prepares each machine before it joins with further options. */
+    void start(Consumer<VirtualMachine> prepare, String joinOptions) throws IOException {
         Path deb = deb(PackedProgram.directory());
         for (VirtualMachine machine : machines) {
             machine.powerOn();
@@ -59,7 +64,7 @@ final class VmInstallation implements AutoCloseable {
                 .forEach(each -> lan.environment.put(each.group(1), each.group(2)));
         Matcher join = Pattern.compile("gantry join \\S+ --token worker.*").matcher(printed);
         assertThat(join.find()).as(printed).isTrue();
-        joinCommand = join.group();
+        joinCommand = join.group() + ' ' + joinOptions;
         pushImage();
         onBoth(machine -> {
             machine.awaitBoot();
@@ -69,6 +74,7 @@ final class VmInstallation implements AutoCloseable {
                             : "systemctl enable --now firewalld");
             machine.put(deb, "gantry.deb");
             machine.run(INSTALL);
+            prepare.accept(machine);
             String joined = machine.run(joinCommand);
             System.out.println(joined);
             assertThat(joined)
