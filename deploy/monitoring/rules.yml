@@ -78,3 +78,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Over 5 % of the responses of {{ $labels.target_group }} are 5xx."
+      - alert: GantryDatabaseSnapshotOld
+        expr: min by (account, region, database) (gantry_database_snapshot_age_seconds{job="gantry-nodes"}) > 30 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} has no daily snapshot of the last 30 hours."
+      - alert: GantryDatabaseArchiveBehind
+        expr: min by (account, region, database) (gantry_database_archive_lag_seconds{job="gantry-nodes"}) > 300
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The WAL archive of {{ $labels.database }} is behind. See its StatusInfos."
+      - alert: GantryDatabaseArchiveGap
+        expr: min by (account, region, database) (gantry_database_archive_gap_age_seconds{job="gantry-nodes"}) < 24 * 3600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The WAL archive of {{ $labels.database }} has a gap. See its StatusInfos."

@@ -52,7 +52,7 @@ const CLI_NAMES: Partial<Record<ServiceName, string>> = {
 };
 
 function kebab(name: string): string {
-    return name.replace(/([a-z0-9])([A-Z])/g, "$1-$2").toLowerCase();
+    return name.replace(/(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/g, "-").toLowerCase();
 }
 
 export function quote(text: string): string {

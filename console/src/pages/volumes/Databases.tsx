@@ -1,3 +1,4 @@
+import { RestoreDatabase } from "../../actions";
 import { allPages, call, listAll } from "../../api/calls";
 import { Listing } from "../../components/Listing";
 import { Page } from "../../components/Page";
@@ -25,7 +26,9 @@ export default function Databases() {
                     Size: (instance) => `${instance.DBInstanceClass}, ${instance.AllocatedStorage} GiB`,
                     "Multi-AZ": (instance) => (instance.MultiAZ ? "yes" : "no"),
                     Endpoint: (instance) => address(instance.Endpoint),
-                    Problem: (instance) => instance.StatusInfos?.[0]?.Message,
+                    "Restorable to": (instance) => <Time at={instance.LatestRestorableTime} />,
+                    Problem: (instance) => instance.StatusInfos?.map((info) => info.Message).join(" "),
+                    Actions: (instance) => <RestoreDatabase source={instance} />,
                 }}
             />
             <Listing

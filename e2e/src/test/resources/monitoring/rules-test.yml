@@ -51,3 +51,27 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, resource: subnet, name: subnet-1}
             exp_annotations: {summary: subnet subnet-1 has nearly run out. See gantry status.}
+  - interval: 1m
+    input_series:
+      - {series: 'gantry_database_archive_lag_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 20x4 80+60x25}
+      - {series: 'gantry_database_archive_gap_age_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 85800+60x30}
+      - {series: 'gantry_database_snapshot_age_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 107700+60x30}
+    alert_rule_test:
+      - {alertname: GantryDatabaseArchiveBehind, eval_time: 10m}
+      - {alertname: GantryDatabaseArchiveGap, eval_time: 15m}
+      - {alertname: GantryDatabaseSnapshotOld, eval_time: 15m}
+      - alertname: GantryDatabaseArchiveBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, database: "db:shop"}
+            exp_annotations: {summary: "The WAL archive of db:shop is behind. See its StatusInfos."}
+      - alertname: GantryDatabaseArchiveGap
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: "db:shop"}
+            exp_annotations: {summary: "The WAL archive of db:shop has a gap. See its StatusInfos."}
+      - alertname: GantryDatabaseSnapshotOld
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: "db:shop"}
+            exp_annotations: {summary: "db:shop has no daily snapshot of the last 30 hours."}

@@ -3,10 +3,12 @@ package io.gantry.bench;
 import static io.gantry.bench.Containers.docker;
 
 import io.gantry.worker.volume.VolumeStore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,10 @@ import picocli.CommandLine.Option;
 final class DatabaseBench implements Callable<Integer> {
     private static final String PASSWORD = "benchmark";
     private static final Duration MAX_START_TIME = Duration.ofMinutes(10);
+
+    /** Longer than the interval of checkpoints. */
+    private static final Duration IDLE_TIME = Duration.ofMinutes(6);
+
     private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+)");
 
     /** The instance's configuration, certificate and access rules are copied to /tmp/gantry. */
@@ -46,6 +52,11 @@ final class DatabaseBench implements Callable<Integer> {
 
     @Option(names = "--postgres", paramLabel = "VERSION", description = "the major version (default: ${DEFAULT-VALUE})")
     private int version = 17;
+
+    @Option(
+            names = "--archive",
+            description = "measure what archiving WAL costs instead; use a --seconds of 60 or more")
+    private boolean archive;
 
     @ArgGroup(exclusive = false)
     private @Nullable OnCeph ceph;
@@ -83,15 +94,22 @@ final class DatabaseBench implements Callable<Integer> {
         if (options.runs() < 1) {
             throw new Unprepared("--runs must be at least 1.");
         }
+        if (ceph != null && archive) {
+            throw new Unprepared("--archive cannot be combined with --ceph-pool.");
+        }
         if (ceph != null && !Files.isDirectory(ceph.plainDirectory)) {
             throw new Unprepared("--plain-directory must be a directory.");
         }
-        Report report = options.report("database", "a plain container");
+        Report report = options.report("database", archive ? "an instance without backups" : "a plain container");
         try (Scratch scratch = options.scratch()) {
             List<String> settings = ceph == null ? List.of() : ceph.settings();
             Path data = ceph == null ? scratch.file("plain") : scratch.directoryIn(ceph.plainDirectory);
-            String instance = startInstance(LocalInstallation.start(scratch, settings, "up", 1, 1, "docker"));
-            String plain = startPlain(scratch, instance, data);
+            var installation = LocalInstallation.start(scratch, settings, "up", 1, 1, "docker");
+            String instance = startInstance(installation, "bench", archive ? 1 : 0);
+            if (archive) {
+                report.add("stored for an idle day", "MB", List.of(idleBytesPerDay(installation) / 1e6), List.of());
+            }
+            String plain = archive ? startInstance(installation, "peer", 0) : startPlain(scratch, instance, data);
             pgbench(scratch, instance, "-i -q -s 10");
             pgbench(scratch, plain, "-i -q -s 10");
             for (var work : List.of(
@@ -102,6 +120,9 @@ final class DatabaseBench implements Callable<Integer> {
                 var theirs = new ArrayList<Double>();
                 for (int run = 0; run < options.runs(); run++) {
                     ours.add(rate(scratch, instance, work.getValue()));
+                    if (archive) {
+                        awaitArchive(installation);
+                    }
                     theirs.add(rate(scratch, plain, work.getValue()));
                 }
                 report.add(work.getKey(), "1/s", ours, theirs);
@@ -111,16 +132,57 @@ final class DatabaseBench implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns the id of its container. */
-    private String startInstance(LocalInstallation installation) throws Exception {
+    private static void awaitArchive(LocalInstallation installation) throws Exception {
+        Instant now = Instant.now();
+        Poll.until(
+                "the archive",
+                MAX_START_TIME,
+                () -> new AwsClient(installation.api())
+                        .query("rds", named("bench") + "DescribeDBInstances", "LatestRestorableTime").stream()
+                                .anyMatch(latest -> Instant.parse(latest).isAfter(now)));
+    }
+
+    /** Extrapolates the WAL of some idle minutes, and adds one snapshot. */
+    private static double idleBytesPerDay(LocalInstallation installation) throws Exception {
         var client = new AwsClient(installation.api());
-        String named = "Version=2014-10-31&DBInstanceIdentifier=bench&Action=";
+        awaitArchive(installation);
+        Instant begun = Instant.now();
+        Thread.sleep(IDLE_TIME);
+        long wal = bytesStoredSince(installation, begun);
+        begun = Instant.now();
+        String snapshot = "DBSnapshotIdentifier=idle&" + named("bench");
+        client.query("rds", snapshot + "CreateDBSnapshot", "Status");
+        Poll.until(
+                "the snapshot",
+                MAX_START_TIME,
+                () -> client.query("rds", snapshot + "DescribeDBSnapshots", "Status")
+                        .contains("available"));
+        return (double) wal * Duration.ofDays(1).dividedBy(IDLE_TIME) + bytesStoredSince(installation, begun);
+    }
+
+    private static long bytesStoredSince(LocalInstallation installation, Instant time) throws IOException {
+        try (var files = Files.list(installation.home().resolve("data/n1/blobs"))) {
+            return files.map(Path::toFile)
+                    .filter(file -> file.getName().startsWith("content-") && file.lastModified() >= time.toEpochMilli())
+                    .mapToLong(File::length)
+                    .sum();
+        }
+    }
+
+    private static String named(String instance) {
+        return "Version=2014-10-31&DBInstanceIdentifier=" + instance + "&Action=";
+    }
+
+    /** Returns the id of its container. */
+    private String startInstance(LocalInstallation installation, String name, int retentionDays) throws Exception {
+        var client = new AwsClient(installation.api());
+        String named = named(name);
         String id = client.query(
                         "rds",
                         named
                                 + "CreateDBInstance&Engine=postgres&DBInstanceClass=db.t4g.micro&AllocatedStorage=20&PubliclyAccessible=false"
-                                + "&BackupRetentionPeriod=0&MasterUsername=bench&MasterUserPassword=%s&EngineVersion=%d"
-                                        .formatted(PASSWORD, version),
+                                + "&BackupRetentionPeriod=%d&MasterUsername=bench&MasterUserPassword=%s&EngineVersion=%d"
+                                        .formatted(retentionDays, PASSWORD, version),
                         "DbiResourceId")
                 .getFirst();
         if (ceph != null) {

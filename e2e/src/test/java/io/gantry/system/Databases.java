@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
 import software.amazon.awssdk.services.rds.model.DBInstance;
@@ -107,6 +108,46 @@ final class Databases {
                         describe(name).dbiResourceId())
                 .lines()
                 .toList();
+    }
+
+    /** Runs a script with psql in a task on each of the two workers, and returns the containers. */
+    List<String> startClients(DBInstance instance, String script) throws Exception {
+        sh("docker tag gantry.invalid/postgres:17 gantry-test/psql:1");
+        var container = ContainerDefinition.builder()
+                .name("writer")
+                .image("gantry-test/psql:1")
+                .memory(128)
+                .command(
+                        "env",
+                        "PGHOST=" + instance.endpoint().address(),
+                        "PGUSER=app",
+                        "PGDATABASE=shop",
+                        "PGCONNECT_TIMEOUT=2",
+                        "PGPASSWORD=" + PASSWORD,
+                        "bash",
+                        "-c",
+                        script)
+                .build();
+        ecs.registerTaskDefinition(r -> r.family("writer").networkMode("awsvpc").containerDefinitions(container));
+        ecs.startTask(r -> r.taskDefinition("writer")
+                .containerInstances(ecs.listContainerInstances().containerInstanceArns())
+                .networkConfiguration(n ->
+                        n.awsvpcConfiguration(v -> v.subnets(instance.dbSubnetGroup().subnets().stream()
+                                .map(each -> each.subnetIdentifier())
+                                .toList()))));
+        return SLOW.value(
+                "the writers",
+                () -> sh("docker ps -qf label=com.amazonaws.ecs.container-name=writer")
+                        .lines()
+                        .toList(),
+                all -> all.size() == 2);
+    }
+
+    /** The container of a PostgreSQL that is no standby. */
+    String primary(String name) throws Exception {
+        return sh(
+                "for each; do docker exec $each test -f /data/db/standby.signal || echo $each; done",
+                containers(name).toArray(String[]::new));
     }
 
     /** The name of the worker whose volume a container has. */

@@ -3,11 +3,9 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
-import io.gantry.common.time.Await;
 import io.gantry.common.volume.TestCephServices;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,11 +16,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** The manual's disaster drill, and a restore from the embedded store. */
 final class DisasterRecoveryIT {
@@ -75,7 +68,7 @@ final class DisasterRecoveryIT {
 
     private void wipeAndRestore(int s3Port) throws Exception {
         try {
-            createBucket(s3Port);
+            SeaweedFs.createBucket(s3Port, KEY, SECRET).close();
             String output = drill("http://127.0.0.1:" + s3Port + "/bucket/gantry");
             Matcher before =
                     Pattern.compile("(?m)^before: swordfish ([0-9a-f-]{36})$").matcher(output);
@@ -83,23 +76,6 @@ final class DisasterRecoveryIT {
             assertThat(output).contains("after: swordfish " + before.group(1), "file: " + before.group(1));
         } finally {
             gantry().run("down", "--wipe");
-        }
-    }
-
-    private static void createBucket(int port) {
-        try (var s3 = S3Client.builder()
-                .forcePathStyle(true)
-                .region(Region.US_EAST_1)
-                .endpointOverride(URI.create("http://127.0.0.1:" + port))
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
-                .build()) {
-            Await.PROCESSES.value("the store creates a bucket", () -> {
-                try {
-                    return s3.createBucket(r -> r.bucket("bucket"));
-                } catch (SdkException starting) {
-                    return null;
-                }
-            });
         }
     }
 

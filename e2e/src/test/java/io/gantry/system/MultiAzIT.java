@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.rds.model.DBInstance;
 
 /** A writer on each worker records its acknowledged commits through failovers. */
@@ -48,12 +47,13 @@ final class MultiAzIT {
         DBInstance instance = db.await(NAME, "available");
         assertThat(db.sql(NAME, Databases.PASSWORD, "CREATE TABLE t (id uuid DEFAULT gen_random_uuid())"))
                 .isEmpty();
-        startWriters(instance);
+        writers.addAll(db.startClients(instance, WRITER));
+        Databases.SLOW.until("the first writes", () -> !acknowledged().isEmpty());
         for (int round = 0; round < FAILOVERS; round++) {
             failOver(List.of("kill", "pause", "partition").get(round % 3), round % 7 == 4);
         }
 
-        String primary = primary();
+        String primary = db.primary(NAME);
         for (String node : List.of("n1", "n2", "n3")) {
             db.gantry("kill", node);
         }
@@ -62,7 +62,7 @@ final class MultiAzIT {
                 "writes without a control plane", () -> acknowledged().size() > before + 3_000);
         db.gantry("up");
         db.await(NAME, "available");
-        assertThat(primary()).isEqualTo(primary);
+        assertThat(db.primary(NAME)).isEqualTo(primary);
 
         String standby = db.containers(NAME).stream()
                 .filter(each -> !each.equals(primary))
@@ -81,7 +81,7 @@ final class MultiAzIT {
         db.await(NAME, "available");
         db.rds.rebootDBInstance(r -> r.dbInstanceIdentifier(NAME).forceFailover(true));
         db.await(NAME, "available");
-        assertThat(primary()).isEqualTo(standby);
+        assertThat(db.primary(NAME)).isEqualTo(standby);
 
         db.sh("docker kill \"$@\"", writers.toArray(String[]::new));
         Set<String> missing = acknowledged();
@@ -91,43 +91,9 @@ final class MultiAzIT {
         db.delete(NAME);
     }
 
-    private void startWriters(DBInstance instance) throws Exception {
-        db.sh("docker tag gantry.invalid/postgres:17 gantry-test/psql:1");
-        var container = ContainerDefinition.builder()
-                .name("writer")
-                .image("gantry-test/psql:1")
-                .memory(128)
-                .command(
-                        "env",
-                        "PGHOST=" + instance.endpoint().address(),
-                        "PGUSER=app",
-                        "PGDATABASE=shop",
-                        "PGCONNECT_TIMEOUT=2",
-                        "PGPASSWORD=" + Databases.PASSWORD,
-                        "bash",
-                        "-c",
-                        WRITER)
-                .build();
-        db.ecs.registerTaskDefinition(
-                r -> r.family("writer").networkMode("awsvpc").containerDefinitions(container));
-        db.ecs.startTask(r -> r.taskDefinition("writer")
-                .containerInstances(db.ecs.listContainerInstances().containerInstanceArns())
-                .networkConfiguration(n ->
-                        n.awsvpcConfiguration(v -> v.subnets(instance.dbSubnetGroup().subnets().stream()
-                                .map(each -> each.subnetIdentifier())
-                                .toList()))));
-        writers.addAll(Databases.SLOW.value(
-                "the writers",
-                () -> db.sh("docker ps -qf label=com.amazonaws.ecs.container-name=writer")
-                        .lines()
-                        .toList(),
-                all -> all.size() == 2));
-        Databases.SLOW.until("the first writes", () -> !acknowledged().isEmpty());
-    }
-
     /** The primary's worker is silent each time. In a partition, the writer there still reaches the old primary. */
     private void failOver(String fault, boolean killsLeader) throws Exception {
-        String primary = primary();
+        String primary = db.primary(NAME);
         String standby = db.containers(NAME).stream()
                 .filter(each -> !each.equals(primary))
                 .findAny()
@@ -175,13 +141,7 @@ final class MultiAzIT {
             db.gantry("up");
         }
         db.await(NAME, "available");
-        assertThat(primary()).isEqualTo(standby);
-    }
-
-    private String primary() throws Exception {
-        return db.sh(
-                "for each; do docker exec $each test -f /data/db/standby.signal || echo $each; done",
-                db.containers(NAME).toArray(String[]::new));
+        assertThat(db.primary(NAME)).isEqualTo(standby);
     }
 
     private Set<String> acknowledged() throws Exception {

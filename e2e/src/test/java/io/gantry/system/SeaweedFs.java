@@ -3,10 +3,16 @@ package io.gantry.system;
 import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** A SeaweedFS server with an S3 endpoint on the loopback. */
 final class SeaweedFs implements AutoCloseable {
@@ -33,6 +39,7 @@ final class SeaweedFs implements AutoCloseable {
                 "-ip.bind=127.0.0.1",
                 "-master.telemetry=false",
                 "-master.volumeSizeLimitMB=16",
+                "-volume.max=200",
                 "-s3",
                 "-s3.port.iceberg=0",
                 "-s3.config=" + identities));
@@ -46,6 +53,27 @@ final class SeaweedFs implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("weed.log").toFile())
                 .start();
+    }
+
+    /** Creates the bucket named {@code bucket}, and returns a client. */
+    static S3Client createBucket(int port, String key, String secret) {
+        var s3 = S3Client.builder()
+                .forcePathStyle(true)
+                .region(Region.US_EAST_1)
+                .endpointOverride(URI.create("http://127.0.0.1:" + port))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret)))
+                .build();
+        Await.PROCESSES
+                .ignoring(SdkException.class)
+                .value("SeaweedFS creates a bucket", () -> s3.createBucket(r -> r.bucket("bucket")));
+        return s3;
+    }
+
+    /** Sends STOP or CONT. */
+    void signal(String name) throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -s " + name + ' ' + process.pid())
+                .start()
+                .waitFor();
     }
 
     /** Mounts its file system with FUSE, until the result is closed. */

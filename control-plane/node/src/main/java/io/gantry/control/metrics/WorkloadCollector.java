@@ -3,6 +3,7 @@ package io.gantry.control.metrics;
 import io.gantry.common.model.Resources;
 import io.gantry.common.time.Clock;
 import io.gantry.common.traffic.TrafficCounts.Counter;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
@@ -15,6 +16,9 @@ import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.Targets;
 import io.gantry.control.services.elb.metric.BalancerMetrics;
+import io.gantry.control.services.rds.core.BackupStatus;
+import io.gantry.control.services.rds.core.Database;
+import io.gantry.control.services.rds.core.RdsState;
 import io.prometheus.client.Collector;
 import java.util.List;
 import java.util.Locale;
@@ -23,10 +27,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of clusters, services and target groups. Usage and traffic are those of the workers that report to this
- * node, so the nodes' figures add up; the others are equal on all nodes.
+ * The metrics of clusters, services, target groups and databases. Usage and traffic are those of the workers that
+ * report to this node, so the nodes' figures add up; the others are equal on all nodes.
  */
 public final class WorkloadCollector extends Collector {
     private static final int MAX_SERVICES = 10_000;
@@ -79,6 +84,10 @@ public final class WorkloadCollector extends Collector {
                 .limit(MAX_GROUPS)
                 .forEach(entry -> addTargets(
                         families, entry.getKey().getKey(), entry.getKey().getValue(), entry.getValue()));
+        visible.forEach((region, there) -> RdsState.DATABASES
+                .list(there.state(), "")
+                .forEach(row ->
+                        addBackups(families, region, row, BackupStatus.of(there.state(), row, clock.nowMillis()))));
         telemetry.tasks().latest().stream()
                 .filter(task -> visible.containsKey(task.region()))
                 .collect(Collectors.groupingBy(task -> labels(
@@ -101,6 +110,34 @@ public final class WorkloadCollector extends Collector {
 
     private static List<String> labels(AccountRegion region, String... more) {
         return Families.with(List.of("account", region.account(), "region", region.region()), more);
+    }
+
+    private static void addBackups(
+            Families families, AccountRegion region, Resource<Database> row, @Nullable BackupStatus status) {
+        if (status == null) {
+            return;
+        }
+        List<String> labels =
+                labels(region, "database", row.id().substring(row.id().indexOf(':') + 1));
+        families.add(
+                "gantry_database_snapshot_age_seconds",
+                "Age of the last daily snapshot.",
+                labels,
+                status.snapshotAgeMillis() / 1e3);
+        if (status.lagMillis() >= 0) {
+            families.add(
+                    "gantry_database_archive_lag_seconds",
+                    "How far the WAL archive is behind.",
+                    labels,
+                    status.lagMillis() / 1e3);
+        }
+        if (status.gapAgeMillis() >= 0) {
+            families.add(
+                    "gantry_database_archive_gap_age_seconds",
+                    "Age of the last gap in the WAL archive.",
+                    labels,
+                    status.gapAgeMillis() / 1e3);
+        }
     }
 
     private static void addCluster(Families families, AccountRegion region, ClusterState state, String cluster) {

@@ -11,6 +11,7 @@ import io.gantry.control.services.dynamodb.core.DynamoDbState;
 import io.gantry.control.services.ecr.core.ImageItems;
 import io.gantry.control.services.lambda.core.LambdaState;
 import io.gantry.control.services.logs.core.LogItems;
+import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.s3.core.S3State;
 import java.util.List;
 import java.util.function.Function;
@@ -53,6 +54,7 @@ public final class StoredItems {
                         LambdaState.items(region),
                         DynamoDbState.items(region),
                         MetricSegments.items(region),
+                        ArchiveState.items(region),
                         BackupState.items(region))
                 .flatMap(Function.identity());
     }

@@ -4,7 +4,9 @@ import io.gantry.control.TestNode;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import io.gantry.control.services.rds.TestArchive;
 import io.gantry.control.services.rds.TestServers;
+import io.gantry.control.services.rds.core.ArchiveState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -45,7 +47,7 @@ final class RdsContract extends ServiceContract<RdsClient> {
     private final ResourceContract<RdsClient> cluster = tagged(
                     "cluster",
                     (c, name) -> c.createDBCluster(r -> r.dbClusterIdentifier(name)
-                            .engine("aurora-mysql")
+                            .engine("aurora-postgresql")
                             .backupRetentionPeriod(0)
                             .masterUsername("app")
                             .masterUserPassword(secret("first-password"))
@@ -155,6 +157,12 @@ final class RdsContract extends ServiceContract<RdsClient> {
                         .tags(tagsOf("new"))))
                 .creates(instance, arn("db:new"))
                 .needs("rds:RestoreDBInstanceFromDBSnapshot", snapshot::arn);
+        write(c -> c.restoreDBInstanceToPointInTime(r -> r.targetDBInstanceIdentifier("new")
+                        .sourceDBInstanceIdentifier(archived(instance))
+                        .useLatestRestorableTime(true)
+                        .tags(tagsOf("new"))))
+                .creates(instance, arn("db:new"))
+                .needs("rds:RestoreDBInstanceToPointInTime", instance::arn);
         write(c -> c.rebootDBInstance(r -> r.dbInstanceIdentifier(instance.name())));
         read(c -> c.describeDBLogFiles(r -> r.dbInstanceIdentifier(instance.name())));
         read(c -> c.downloadDBLogFilePortion(
@@ -184,11 +192,18 @@ final class RdsContract extends ServiceContract<RdsClient> {
         read(c -> c.describeDBClusterSnapshotAttributes(r -> r.dbClusterSnapshotIdentifier(clusterSnapshot.name())));
         configure("CreateDBClusterSnapshot", each -> each.needs("rds:CreateDBClusterSnapshot", cluster::arn));
         write(c -> c.restoreDBClusterFromSnapshot(r -> r.dbClusterIdentifier("new")
-                        .engine("aurora-mysql")
+                        .engine("aurora-postgresql")
                         .snapshotIdentifier(clusterSnapshot.name())
                         .tags(tagsOf("new"))))
                 .creates(cluster, arn("cluster:new"))
                 .needs("rds:RestoreDBClusterFromSnapshot", clusterSnapshot::arn);
+        write(c -> c.restoreDBClusterToPointInTime(r -> r.dbClusterIdentifier("new")
+                        .sourceDBClusterIdentifier(archived(cluster))
+                        .useLatestRestorableTime(true)
+                        .tags(tagsOf("new"))))
+                .creates(cluster, arn("cluster:new"))
+                .needs("rds:RestoreDBClusterToPointInTime", cluster::arn);
+        write(c -> c.failoverDBCluster(r -> r.dbClusterIdentifier(withReader())));
         read(c -> c.describeGlobalClusters(_ -> {})).on("arn:aws:rds::" + TestNode.ACCOUNT + ":global-cluster:*");
     }
 
@@ -236,6 +251,51 @@ final class RdsContract extends ServiceContract<RdsClient> {
         if (!TestServers.areInitialized(node())) {
             TestServers.initialize(node());
         }
+    }
+
+    /** Gives a database a restorable time, and returns its name. */
+    private String archived(ResourceContract<RdsClient> source) {
+        initialize(source);
+        String name = source.name();
+        if (node().context.replica().state().get(ArchiveState.ARCHIVES).size() == 0) {
+            new TestArchive(
+                            node(),
+                            source == instance
+                                    ? client().modifyDBInstance(r ->
+                                                    r.dbInstanceIdentifier(name).backupRetentionPeriod(1))
+                                            .dbInstance()
+                                            .dbiResourceId()
+                                    : runningCluster(name))
+                    .begin();
+        }
+        return name;
+    }
+
+    private String withReader() {
+        String name = cluster.name();
+        if (client().describeDBClusters(r -> r.dbClusterIdentifier(name))
+                .dbClusters()
+                .getFirst()
+                .dbClusterMembers()
+                .isEmpty()) {
+            addInstance("writer", name);
+            TestServers.addReader(node(), "writer");
+        }
+        return name;
+    }
+
+    private void addInstance(String name, String toCluster) {
+        client().createDBInstance(r -> r.dbInstanceIdentifier(name)
+                .dbClusterIdentifier(toCluster)
+                .engine("aurora-postgresql")
+                .dbInstanceClass("db.serverless"));
+    }
+
+    private String runningCluster(String name) {
+        addInstance("writer", name);
+        return client().modifyDBCluster(r -> r.dbClusterIdentifier(name).backupRetentionPeriod(1))
+                .dbCluster()
+                .dbClusterResourceId();
     }
 
     private List<Tag> tagsOf(String name) {

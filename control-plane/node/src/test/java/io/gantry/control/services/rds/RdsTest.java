@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.Roles;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.rds.core.DatabaseLifecycle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -179,7 +185,7 @@ final class RdsTest {
     }
 
     @Test
-    void aClusterIsAvailableWithoutAnInstanceAndHasNoReaders() {
+    void aClusterIsAvailableWithoutAnInstanceAndOneOfMysqlHasNoReaders() {
         assertThat(rds.createDBCluster(r -> r.dbClusterIdentifier("c")
                                 .engine("aurora-mysql")
                                 .engineVersion("8.0.mysql_aurora.3.08.0")
@@ -197,6 +203,49 @@ final class RdsTest {
         assertThatThrownBy(() ->
                         rds.deleteDBCluster(r -> r.dbClusterIdentifier("c").skipFinalSnapshot(true)))
                 .hasMessageContaining("still has");
+    }
+
+    @Test
+    void theTwoInstancesOfAClusterSwapRolesAndEitherCanBeReplaced() {
+        rds.createDBCluster(r -> r.dbClusterIdentifier("c")
+                .engine("aurora-postgresql")
+                .masterUsername("app")
+                .manageMasterUserPassword(true));
+        Consumer<String> add = name -> rds.createDBInstance(r -> r.dbInstanceIdentifier(name)
+                .dbClusterIdentifier("c")
+                .engine("aurora-postgresql")
+                .dbInstanceClass("db.serverless"));
+        Supplier<List<String>> members =
+                () -> rds.describeDBClusters().dbClusters().getFirst().dbClusterMembers().stream()
+                        .map(each -> each.dbInstanceIdentifier() + (each.isClusterWriter() ? " writes" : " reads"))
+                        .toList();
+        Supplier<ServerSpec> spec =
+                () -> new DatabaseLifecycle().specs(state()).findFirst().orElseThrow();
+        add.accept("a");
+        rds.rebootDBInstance(r -> r.dbInstanceIdentifier("a"));
+        add.accept("b");
+        TestServers.initialize(node);
+        assertThatThrownBy(() -> add.accept("x")).hasMessageContaining("at most two instances");
+        assertThatThrownBy(() -> rds.failoverDBCluster(r -> r.dbClusterIdentifier("c")))
+                .hasMessageContaining("not in sync");
+        assertThat(members.get()).containsExactly("a writes", "b reads");
+        assertThat(spec.get().recovery()).isEqualTo(ServerSpec.Recovery.STANDBY);
+
+        var server = EngineState.SERVERS.list(state(), "").findFirst().orElseThrow();
+        node.submit(new ResourceCommands.PutResource(
+                server.withModel(server.model().with(new Roles(2, 1, 0, 1, Roles.Replication.ASYNCHRONOUS)))));
+        assertThat(members.get()).containsExactly("b writes", "a reads");
+        assertThat(spec.get().network().readerNames())
+                .extracting(name -> name.substring(0, 2))
+                .containsExactly("a.", "c.");
+
+        rds.rebootDBInstance(r -> r.dbInstanceIdentifier("b"));
+        rds.deleteDBInstance(r -> r.dbInstanceIdentifier("b"));
+        assertThat(members.get()).containsExactly("a writes", "b reads");
+        assertThat(spec.get().network().readerNames()).isEmpty();
+        assertThat(spec.get().intent().restarts())
+                .as("the deletion restarts nothing")
+                .isEqualTo(2);
     }
 
     @Test

@@ -35,6 +35,11 @@ public interface ServiceModule {
         return Stream.empty();
     }
 
+    /** Whether it may still add rows for old content, after a restore. Nothing is deleted meanwhile. */
+    default boolean mayAdoptContent(State region) {
+        return false;
+    }
+
     /** What can run out or expire in any account and region, besides the quotas of tables. */
     default Stream<Headroom> headroom(State root) {
         return Stream.empty();

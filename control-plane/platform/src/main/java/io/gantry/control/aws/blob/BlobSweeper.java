@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,6 +38,11 @@ public final class BlobSweeper {
     }
 
     public void sweep() throws IOException {
+        sweep(_ -> false);
+    }
+
+    /** The same, but deletes nothing in some states. */
+    public void sweep(Predicate<State> keepsAll) throws IOException {
         State state = node.replica().state();
         Set<String> missing = used.apply(state).collect(Collectors.toCollection(HashSet::new));
         boolean referencesKnown = addBackupReferences(state, missing);
@@ -46,7 +52,7 @@ public final class BlobSweeper {
                 unused.add(id);
             }
         }
-        boolean mayDelete = referencesKnown && !unused.isEmpty() && !guard.isPaused(state);
+        boolean mayDelete = referencesKnown && !unused.isEmpty() && !keepsAll.test(state) && !guard.isPaused(state);
         delete(mayDelete ? unused : Set.of(), state);
         repair(missing);
     }

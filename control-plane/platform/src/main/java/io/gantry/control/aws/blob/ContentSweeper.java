@@ -69,7 +69,8 @@ public final class ContentSweeper implements AutoCloseable {
     /** Sweeps once, if this installation has ever written content. */
     public void sweep() throws IOException {
         if (ContentState.key(node.replica().state()) != null) {
-            sweeper.sweep();
+            sweeper.sweep(root -> root.everywhere()
+                    .anyMatch(region -> modules.stream().anyMatch(module -> module.mayAdoptContent(region))));
         }
     }
 

@@ -4,6 +4,7 @@ import io.gantry.control.kernel.blob.BlobStore;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
 /** Keeps blobs as objects in a bucket that all nodes share. */
 public final class S3BlobStore implements BlobStore, AutoCloseable {
@@ -108,6 +110,8 @@ public final class S3BlobStore implements BlobStore, AutoCloseable {
     private static <T> T call(Supplier<T> request) throws IOException {
         try {
             return request.get();
+        } catch (NoSuchKeyException absent) {
+            throw new NoSuchFileException("a blob is missing in the bucket");
         } catch (SdkException failed) {
             throw new IOException("the S3 request failed", failed);
         }

@@ -41,6 +41,12 @@ public final class TaskCommands {
                 timeout);
     }
 
+    /** The same for bytes. Output beyond the limit may be dropped. */
+    public CompletableFuture<byte[]> run(
+            AccountRegion region, Task task, List<String> command, byte[] input, int maxBytes, Duration timeout) {
+        return open(region, streamRequest(StreamRequest.Kind.EXEC, task, command, null), input, maxBytes, timeout);
+    }
+
     /** The last lines that the container has written. */
     public CompletableFuture<String> log(AccountRegion region, Task task, int lines, Duration timeout) {
         return open(region, streamRequest(StreamRequest.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
@@ -103,15 +109,21 @@ public final class TaskCommands {
 
     private CompletableFuture<String> open(
             AccountRegion region, StreamRequest request, byte[] input, Duration timeout) {
+        return open(region, request, input, MAX_OUTPUT_BYTES, timeout)
+                .thenApply(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    private CompletableFuture<byte[]> open(
+            AccountRegion region, StreamRequest request, byte[] input, int maxBytes, Duration timeout) {
         Streams bound = streams;
         if (bound == null) {
             return CompletableFuture.failedFuture(new IOException("The node is starting."));
         }
-        var result = new CompletableFuture<String>();
+        var result = new CompletableFuture<byte[]>();
         Thread.startVirtualThread(() -> {
             try {
                 Peer worker = bound.call(request, region);
-                worker.run(() -> exchange(worker.socket(), input, result));
+                worker.run(() -> exchange(worker.socket(), input, maxBytes, result));
                 var _ = result.whenComplete((_, _) -> worker.close(Splice.GOING_AWAY, "done"));
             } catch (RuntimeException unreachable) {
                 result.completeExceptionally(unreachable);
@@ -120,19 +132,19 @@ public final class TaskCommands {
         return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void exchange(WebSocket socket, byte[] input, CompletableFuture<String> result) {
+    private static void exchange(WebSocket socket, byte[] input, int maxBytes, CompletableFuture<byte[]> result) {
         if (socket.isClosed()) {
             return;
         }
         Buffer output = Buffer.buffer();
         socket.binaryMessageHandler(message -> {
-            if (message.length() > 0 && output.length() < MAX_OUTPUT_BYTES) {
+            if (message.length() > 0 && output.length() < maxBytes) {
                 output.appendBuffer(message, 1, message.length() - 1);
             }
         });
         socket.textMessageHandler(text -> {
             switch (StreamControl.decode(text)) {
-                case StreamControl.Exit(int code) when code == 0 -> result.complete(output.toString());
+                case StreamControl.Exit(int code) when code == 0 -> result.complete(output.getBytes());
                 case StreamControl.Exit(int code) ->
                     result.completeExceptionally(new IOException("exit status " + code));
                 case StreamControl.Failure(String message) -> result.completeExceptionally(new IOException(message));

@@ -16,8 +16,9 @@ public final class EngineFiles {
 
     /** The program of an engine's container. It must fit into a task definition, which has at most 64 KiB. */
     public static String script(Engine engine) {
-        Stream<String> parts =
-                engine == Engine.POSTGRES ? Stream.of("postgres-roles", "postgres-replication") : Stream.empty();
+        Stream<String> parts = engine == Engine.POSTGRES
+                ? Stream.of("postgres-roles", "postgres-replication", "postgres-archive")
+                : Stream.empty();
         return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "supervisor"))
                 .map(name -> resource(name + ".sh"))
                 .collect(Collectors.joining());

@@ -11,12 +11,15 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ec2.core.Zones;
 import io.gantry.control.services.engines.api.RowKind;
 import io.gantry.control.services.engines.api.ServerRequests;
+import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.Backups;
+import io.gantry.control.services.rds.core.ClusterMembers;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.DatabaseServers;
 import io.gantry.control.services.rds.core.DbSnapshot;
@@ -25,10 +28,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
 import software.amazon.awssdk.services.rds.model.DBCluster;
+import software.amazon.awssdk.services.rds.model.FailoverDbClusterRequest;
 import software.amazon.awssdk.services.rds.model.RebootDbInstanceRequest;
 
 /** Serves the operations on DB instances, or those on DB clusters. */
@@ -43,7 +48,7 @@ record DatabaseApi(
     }
 
     private SdkPojo respond(RequestContext context, SdkPojo request, Resource<Database> row) {
-        return kind.respond(request, DatabaseViews.of(context.scope(), row));
+        return kind.respond(request, view(context, row));
     }
 
     SdkPojo describe(RequestContext context, SdkPojo request) {
@@ -54,8 +59,11 @@ record DatabaseApi(
         filters.put(
                 isCluster() ? "db-cluster-resource-id" : "dbi-resource-id",
                 row -> row.model().resourceId());
-        return kind.describe(
-                context, request, RdsResources.filter(request, filters), row -> DatabaseViews.of(context.scope(), row));
+        return kind.describe(context, request, RdsResources.filter(request, filters), row -> view(context, row));
+    }
+
+    private static SdkPojo view(RequestContext context, Resource<Database> row) {
+        return DatabaseViews.of(context.scope(), row, context.node().clock().nowMillis());
     }
 
     SdkPojo create(RequestContext context, SdkPojo request) {
@@ -71,9 +79,10 @@ record DatabaseApi(
             }
             Resource<Database> cluster = RdsResources.CLUSTERS.resource().get(context, request);
             requireRunning(RdsResources.CLUSTERS, cluster);
-            COMBINATION.unless(
-                    RdsState.writer(context.state(), cluster) == null,
-                    "Gantry runs an Aurora cluster with one instance, the writer. Readers are not supported.");
+            ClusterMembers members = ClusterMembers.of(context.state(), cluster);
+            if (!members.all().isEmpty()) {
+                validateReader(context, cluster, members);
+            }
             // Fails if the deletion of the cluster has begun meanwhile.
             commands.add(new ResourceCommands.PutResource(cluster));
             var shared = cluster.model().settings();
@@ -81,7 +90,7 @@ record DatabaseApi(
                     .engine(shared.engine())
                     .dbClusterIdentifier(RowIds.name(cluster))
                     .build();
-            return created(
+            var row = created(
                     context,
                     request,
                     DatabaseSettings.merge(memberDefaults, request)
@@ -89,11 +98,48 @@ record DatabaseApi(
                             .build(),
                     null,
                     commands);
+            Resource<Database> other = members.latest();
+            COMBINATION.unless(
+                    other == null
+                            || (other.model()
+                                            .settings()
+                                            .publiclyAccessible()
+                                            .equals(row.model().settings().publiclyAccessible())
+                                    && DatabaseServers.parameters(context.state(), other.model())
+                                            .equals(DatabaseServers.parameters(context.state(), row.model()))),
+                    "Both instances of a cluster must have the same parameters and the same PubliclyAccessible.");
+            return other == null
+                    ? row
+                    : row.withModel(new Database(
+                            row.model().resourceId(),
+                            row.model().settings(),
+                            null,
+                            null,
+                            other.model().intent().to(Intent.Goal.RUNNING, Intent.CREATE.activity()),
+                            null,
+                            members.joining(context.state(), cluster)));
         }));
     }
 
+    private static void validateReader(RequestContext context, Resource<Database> cluster, ClusterMembers members) {
+        COMBINATION.unless(
+                cluster.model().engine().program() == Engine.POSTGRES,
+                "Gantry runs an Aurora MySQL cluster with one instance. Readers are not supported.");
+        COMBINATION.unless(
+                members.all().size() == 1,
+                "Gantry runs an Aurora cluster with at most two instances, a writer and a reader.");
+        context.requireLevel(ArchiveState.LEVEL, RowKind.INVALID);
+        COMBINATION.unless(
+                DatabaseServers.canServeReads(DatabaseServers.of(context.state(), cluster)),
+                "The cluster's instance was started by an earlier release of Gantry. Reboot it first.");
+        ServerRequests.requireWorkers(context, 2, false);
+    }
+
+    /** What a database is restored from. */
+    record Origin(Database source, String ebsId, Database.@Nullable Recovery recovery) {}
+
     SdkPojo restore(RequestContext context, SdkPojo request) {
-        return respond(context, request, kind.create(context, request, commands -> {
+        return restore(context, request, () -> {
             DbSnapshot snapshot = snapshots
                     .resource()
                     .get(context.scope(), RequestMembers.text(request, "DBSnapshotIdentifier", "SnapshotIdentifier"))
@@ -103,7 +149,14 @@ record DatabaseApi(
                     .unless(
                             snapshot.status(context.state()).equals(ServerView.AVAILABLE),
                             "The snapshot is not available.");
-            var old = snapshot.source().settings();
+            return new Origin(snapshot.source(), snapshot.ebsId(), null);
+        });
+    }
+
+    SdkPojo restore(RequestContext context, SdkPojo request, Supplier<Origin> find) {
+        return respond(context, request, kind.create(context, request, commands -> {
+            Origin origin = find.get();
+            var old = origin.source().settings();
             var inherited = DatabaseSettings.defaults(request, old.engine()).toBuilder()
                     .engineVersion(old.engineVersion())
                     .dbInstanceClass(old.dbInstanceClass())
@@ -119,27 +172,28 @@ record DatabaseApi(
             var settings = DatabaseSettings.merge(inherited, request)
                     .dbName(old.dbName())
                     .build();
-            DatabaseSettings.validateChange(snapshot.source(), settings);
+            DatabaseSettings.validateChange(origin.source(), settings);
             return created(
                     context,
                     request,
                     settings,
                     newData(
                             context,
-                            Check.present(snapshot.source().data(), "data")
+                            Check.present(origin.source().data(), "data")
                                     .passwords()
                                     .master(),
-                            snapshot.ebsId()),
+                            origin),
                     commands);
         }));
     }
 
-    private Database.Data newData(RequestContext context, String encryptedPassword, @Nullable String ebsId) {
+    private Database.Data newData(RequestContext context, String encryptedPassword, @Nullable Origin origin) {
         return new Database.Data(
                 ServerRequests.domain(context, "rds", dnsDomain),
                 new Passwords(encryptedPassword, ServerRequests.encrypt(context, ServerRequests.newPassword())),
                 null,
-                ebsId);
+                origin == null ? null : origin.ebsId(),
+                origin == null ? null : origin.recovery());
     }
 
     private Resource<Database> created(
@@ -160,7 +214,7 @@ record DatabaseApi(
                 request,
                 Resource.of(
                         kind.id(kind.newName(request, MAX_NAME_LENGTH)),
-                        new Database(resourceId, settings, cluster, data, Intent.CREATE, null)),
+                        new Database(resourceId, settings, cluster, data, Intent.CREATE, null, null)),
                 settings,
                 commands);
         ServerRequests.requireWorkers(context, settings.multiAZ() ? 2 : 1, settings.publiclyAccessible());
@@ -197,7 +251,8 @@ record DatabaseApi(
                                         kind.resource().arn(context.scope(), row),
                                         commands),
                         old.intent(),
-                        null)));
+                        null,
+                        old.reader())));
     }
 
     SdkPojo modify(RequestContext context, SdkPojo request) {
@@ -264,15 +319,45 @@ record DatabaseApi(
     }
 
     SdkPojo reboot(RequestContext context, RebootDbInstanceRequest request) {
-        return intend(context, request, row -> {
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
             requireRunning(kind, row);
-            if (!Boolean.TRUE.equals(request.forceFailover())) {
-                return row.model().intent().restarted("rebooting");
+            boolean failsOver = Boolean.TRUE.equals(request.forceFailover());
+            COMBINATION.unless(
+                    !failsOver || row.model().settings().multiAZ(), "ForceFailover needs a MultiAZ instance.");
+            kind.invalidState().unless(!failsOver || canFailOver(context, row), "The standby is not in sync.");
+            Intent next = failsOver
+                    ? row.model().intent().failedOver()
+                    : row.model().intent().restarted("rebooting");
+            shareIntent(context, row, next, commands);
+            return row.withModel(row.model().with(next));
+        }));
+    }
+
+    SdkPojo failOver(RequestContext context, FailoverDbClusterRequest request) {
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
+            requireRunning(kind, row);
+            Resource<Database> reader = ClusterMembers.of(context.state(), row).reader();
+            if (reader == null) {
+                throw kind.invalidState().apply("The cluster has no reader.");
             }
-            COMBINATION.unless(row.model().settings().multiAZ(), "ForceFailover needs a MultiAZ instance.");
-            kind.invalidState().unless(canFailOver(context, row), "The standby is not in sync.");
-            return row.model().intent().failedOver();
-        });
+            String target = RequestMembers.text(request, "TargetDBInstanceIdentifier");
+            RowKind.INVALID.unless(
+                    target.isEmpty() || target.equalsIgnoreCase(RowIds.name(reader)),
+                    "The only reader is " + RowIds.name(reader) + '.');
+            kind.invalidState().unless(canFailOver(context, row), "The reader is not in sync.");
+            shareIntent(context, row, reader.model().intent().failedOver(), commands);
+            return row.withModel(row.model().with(row.model().intent().to(Intent.Goal.RUNNING, "failing-over")));
+        }));
+    }
+
+    /** The instances of a cluster count reboots and failovers alike, so that either can be deleted. */
+    private static void shareIntent(
+            RequestContext context, Resource<Database> row, Intent next, List<Command> commands) {
+        ClusterMembers.of(context.state(), RdsState.holder(context.state(), row)).all().stream()
+                .filter(other ->
+                        !other.id().equals(row.id()) && !other.model().intent().deleting())
+                .forEach(other -> commands.add(new ResourceCommands.PutResource(
+                        other.withModel(other.model().with(next)))));
     }
 
     private static boolean canFailOver(RequestContext context, Resource<Database> row) {
@@ -295,12 +380,12 @@ record DatabaseApi(
                     .unless(
                             !old.intent().deleting() || (skips && old.intent().goal() == Intent.Goal.STOPPED),
                             RowIds.name(row) + " is already being deleted.");
-            Resource<Database> writer = RdsState.writer(context.state(), row);
             kind.invalidState()
                     .unless(
                             !isCluster()
-                                    || writer == null
-                                    || writer.model().intent().deleting(),
+                                    || ClusterMembers.of(context.state(), row).all().stream()
+                                            .allMatch(each ->
+                                                    each.model().intent().deleting()),
                             "The cluster still has a DB instance.");
             COMBINATION.unless(
                     old.data() == null ? name.isEmpty() : skips == name.isEmpty(),
@@ -329,7 +414,8 @@ record DatabaseApi(
                             old.intent().deleted(last != null),
                             new Database.Deletion(
                                     last,
-                                    Boolean.FALSE.equals(RequestMembers.valueOf(request, "DeleteAutomatedBackups"))))));
+                                    Boolean.FALSE.equals(RequestMembers.valueOf(request, "DeleteAutomatedBackups"))),
+                            old.reader())));
         }));
     }
 }

@@ -35,7 +35,8 @@ final class DatabaseSettings {
                     + "|Engine|EngineVersion|MasterUsername|(Manage|Rotate)?MasterUserPassword|VpcSecurityGroupIds|DBSubnetGroupName"
                     + "|DB(Cluster)?ParameterGroupName|BackupRetentionPeriod|PreferredBackupWindow|Port|DBPortNumber|MultiAZ|Tags"
                     + "|PubliclyAccessible|StorageEncrypted|CopyTagsToSnapshot|DeletionProtection|EnableCloudwatchLogsExports"
-                    + "|CloudwatchLogsExportConfiguration|ServerlessV2ScalingConfiguration",
+                    + "|CloudwatchLogsExportConfiguration|ServerlessV2ScalingConfiguration"
+                    + "|(Source|Target)DB(Instance|Cluster)Identifier|SourceDb(i|Cluster)ResourceId|Restore(To)?Time|UseLatestRestorableTime",
             "AvailabilityZones?|PreferredMaintenanceWindow|AutoMinorVersionUpgrade|LicenseModel|Iops|StorageThroughput|StorageType"
                     + "|OptionGroupName|KmsKeyId|Monitoring.*|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*|MaxAllocatedStorage"
                     + "|CACertificateIdentifier|CertificateRotationRestart|EngineLifecycleSupport|BackupTarget|DedicatedLogVolume"
@@ -202,7 +203,10 @@ final class DatabaseSettings {
     static void validateChange(Database before, CreateDbInstanceRequest after) {
         COMBINATION.unless(
                 before.majorVersion().equals(before.engine().program().majorOf(after.engineVersion())),
-                "Gantry does not change the major EngineVersion. Dump the data into a new database.");
+                "Gantry does not change the major EngineVersion. "
+                        + (before.engine().program() == Engine.POSTGRES
+                                ? "Follow the steps under 'Major version upgrades' in docs/storage/rds.md, which use logical replication."
+                                : "Dump the data into a new database."));
         COMBINATION.unless(
                 after.allocatedStorage() >= before.settings().allocatedStorage(),
                 "AllocatedStorage cannot be less than " + before.settings().allocatedStorage() + '.');

@@ -12,16 +12,21 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.rds.core.BackupStatus;
+import io.gantry.control.services.rds.core.Backups;
+import io.gantry.control.services.rds.core.ClusterMembers;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.DatabaseServers;
 import io.gantry.control.services.rds.core.DbSnapshot;
 import io.gantry.control.services.rds.core.RdsState;
+import io.gantry.control.services.rds.core.RestoreWindows;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
@@ -41,13 +46,14 @@ import software.amazon.awssdk.services.rds.model.VpcSecurityGroupMembership;
 final class DatabaseViews {
     private DatabaseViews() {}
 
-    static SdkPojo of(Scope scope, Resource<Database> row) {
+    static SdkPojo of(Scope scope, Resource<Database> row, long nowMillis) {
         DBCluster cluster = row.model().cluster();
-        return cluster == null ? instance(scope, row) : cluster(scope, row, cluster);
+        return cluster == null ? instance(scope, row, nowMillis) : cluster(scope, row, cluster);
     }
 
-    private static DBInstance instance(Scope scope, Resource<Database> row) {
-        Database holder = RdsState.holder(scope.state(), row).model();
+    private static DBInstance instance(Scope scope, Resource<Database> row, long nowMillis) {
+        Resource<Database> holderRow = RdsState.holder(scope.state(), row);
+        Database holder = holderRow.model();
         var own = row.model().settings();
         var shared = holder.settings();
         ServerView server = DatabaseServers.of(scope.state(), row);
@@ -90,27 +96,59 @@ final class DatabaseViews {
                 .pendingModifiedValues(PendingModifiedValues.builder().build())
                 .dbInstancePort(0);
 
-        String host =
-                server.host(!Check.present(holder.data(), row.id()).domain().endsWith(ServerRequests.INTERNAL_DOMAIN));
+        String domain = Check.present(holder.data(), row.id()).domain();
+        String host = own.publiclyAccessible()
+                        && server.spec().network().isPublic()
+                        && domain.endsWith(ServerRequests.INTERNAL_DOMAIN)
+                ? server.publicAddress()
+                : RowIds.name(row) + '.' + domain;
         if (host != null) {
             view.endpoint(endpoint -> endpoint.address(host).port(shared.port()));
         }
-        if (status.message() != null) {
-            view.statusInfos(DBInstanceStatusInfo.builder()
-                    .statusType("gantry")
-                    .normal(false)
-                    .status("impaired")
-                    .message(status.message())
-                    .build());
-        }
-        return view.build();
+        BackupStatus backups = BackupStatus.of(scope.state(), holderRow, nowMillis);
+        List<DBInstanceStatusInfo> problems = Stream.concat(
+                        Stream.ofNullable(status.message()).map(message -> impaired("gantry", message)),
+                        Stream.ofNullable(backups)
+                                .flatMap(each -> each.messages().stream())
+                                .map(message -> impaired("backup", message)))
+                .toList();
+        List<RestoreWindows.Window> windows = windows(scope, holderRow);
+        return view.statusInfos(problems.isEmpty() ? null : problems)
+                .latestRestorableTime(
+                        windows.isEmpty()
+                                ? null
+                                : Instant.ofEpochMilli(windows.getLast().toMillis()))
+                .build();
+    }
+
+    private static DBInstanceStatusInfo impaired(String type, String message) {
+        return DBInstanceStatusInfo.builder()
+                .statusType(type)
+                .normal(false)
+                .status("impaired")
+                .message(message)
+                .build();
+    }
+
+    private static List<RestoreWindows.Window> windows(Scope scope, Resource<Database> row) {
+        return RestoreWindows.of(scope.state(), row.model(), Backups.automated(scope.state(), row))
+                .windows();
     }
 
     private static DBCluster cluster(Scope scope, Resource<Database> row, DBCluster own) {
         var settings = row.model().settings();
-        Resource<Database> writer = RdsState.writer(scope.state(), row);
+        ClusterMembers members = ClusterMembers.of(scope.state(), row);
         List<String> endpoints = DatabaseServers.clusterEndpoints(row);
+        List<RestoreWindows.Window> windows = windows(scope, row);
         return ModelCopy.into(own.toBuilder(), settings)
+                .earliestRestorableTime(
+                        windows.isEmpty()
+                                ? null
+                                : Instant.ofEpochMilli(windows.getFirst().fromMillis()))
+                .latestRestorableTime(
+                        windows.isEmpty()
+                                ? null
+                                : Instant.ofEpochMilli(windows.getLast().toMillis()))
                 .dbClusterIdentifier(RowIds.name(row))
                 .dbClusterArn(RdsResources.CLUSTERS.resource().arn(scope, row))
                 .dbClusterResourceId(row.model().resourceId())
@@ -129,15 +167,18 @@ final class DatabaseViews {
                 .iamDatabaseAuthenticationEnabled(false)
                 .httpEndpointEnabled(false)
                 .masterUserSecret(secret(scope, row.model()))
-                .dbClusterMembers(writer == null ? List.of() : List.of(writerMember(writer)))
+                .multiAZ(members.reader() != null)
+                .dbClusterMembers(members.all().stream()
+                        .map(each -> member(each, each.equals(members.writer())))
+                        .toList())
                 .build();
     }
 
-    private static DBClusterMember writerMember(Resource<Database> writer) {
+    private static DBClusterMember member(Resource<Database> instance, boolean writes) {
         return DBClusterMember.builder()
-                .dbInstanceIdentifier(RowIds.name(writer))
-                .isClusterWriter(true)
-                .promotionTier(writer.model().settings().promotionTier())
+                .dbInstanceIdentifier(RowIds.name(instance))
+                .isClusterWriter(writes)
+                .promotionTier(instance.model().settings().promotionTier())
                 .build();
     }
 

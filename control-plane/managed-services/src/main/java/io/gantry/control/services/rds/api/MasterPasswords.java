@@ -74,7 +74,8 @@ final class MasterPasswords {
                         ServerRequests.encrypt(context, password),
                         old.passwords().admin()),
                 secret,
-                old.restoredFrom());
+                old.restoredFrom(),
+                old.recovery());
     }
 
     /** A rotated password is pending until the server has it. Returns the secret's name. */

@@ -22,6 +22,7 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.rds.core.RdsEngine;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -54,6 +55,7 @@ import software.amazon.awssdk.services.rds.model.DescribeDbSnapshotAttributesReq
 import software.amazon.awssdk.services.rds.model.DescribeDbSnapshotsRequest;
 import software.amazon.awssdk.services.rds.model.DescribeDbSubnetGroupsRequest;
 import software.amazon.awssdk.services.rds.model.DescribeGlobalClustersRequest;
+import software.amazon.awssdk.services.rds.model.FailoverDbClusterRequest;
 import software.amazon.awssdk.services.rds.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.rds.model.ModifyDbClusterParameterGroupRequest;
 import software.amazon.awssdk.services.rds.model.ModifyDbClusterRequest;
@@ -65,7 +67,9 @@ import software.amazon.awssdk.services.rds.model.RemoveTagsFromResourceRequest;
 import software.amazon.awssdk.services.rds.model.ResetDbClusterParameterGroupRequest;
 import software.amazon.awssdk.services.rds.model.ResetDbParameterGroupRequest;
 import software.amazon.awssdk.services.rds.model.RestoreDbClusterFromSnapshotRequest;
+import software.amazon.awssdk.services.rds.model.RestoreDbClusterToPointInTimeRequest;
 import software.amazon.awssdk.services.rds.model.RestoreDbInstanceFromDbSnapshotRequest;
+import software.amazon.awssdk.services.rds.model.RestoreDbInstanceToPointInTimeRequest;
 import software.amazon.awssdk.services.rds.model.StartDbClusterRequest;
 import software.amazon.awssdk.services.rds.model.StartDbInstanceRequest;
 import software.amazon.awssdk.services.rds.model.StopDbClusterRequest;
@@ -120,6 +124,14 @@ public final class RdsOperations {
                 .creates(instance)
                 .on(SNAPSHOTS.resource())
                 .sensitive("TdeCredentialPassword"));
+        var restores = new PointInTimeApi(
+                new DatabaseApi(
+                        RdsResources.instancesNamedBy("TargetDBInstanceIdentifier"), SNAPSHOTS, api.dnsDomain()),
+                INSTANCES);
+        configures(service.write(RestoreDbInstanceToPointInTimeRequest.class, restores::restore)
+                .creates(instance, request -> Objects.toString(request.targetDBInstanceIdentifier(), "*"))
+                .on(instance, restores::sourceName)
+                .sensitive("TdeCredentialPassword"));
         configures(service.write(ModifyDbInstanceRequest.class, api::modify)
                 .on(instance)
                 .sensitive("MasterUserPassword", "TdeCredentialPassword"));
@@ -132,6 +144,7 @@ public final class RdsOperations {
 
     private static void clusters(ServiceApi service, DatabaseApi api) {
         var cluster = CLUSTERS.resource();
+        var restores = new PointInTimeApi(api, CLUSTERS);
         for (Operation<?> each : List.of(
                 service.write(CreateDbClusterRequest.class, api::create)
                         .creates(cluster)
@@ -139,6 +152,10 @@ public final class RdsOperations {
                 service.write(RestoreDbClusterFromSnapshotRequest.class, api::restore)
                         .creates(cluster)
                         .on(CLUSTER_SNAPSHOTS.resource(), "SnapshotIdentifier"),
+                service.write(RestoreDbClusterToPointInTimeRequest.class, restores::restore)
+                        .creates(cluster)
+                        .on(cluster, restores::sourceName)
+                        .withoutEffectBecause("a clone is a full copy", "RestoreType"),
                 service.write(ModifyDbClusterRequest.class, api::modify)
                         .on(cluster)
                         .sensitive("MasterUserPassword"))) {
@@ -149,6 +166,7 @@ public final class RdsOperations {
         service.read(DescribeDbClustersRequest.class, api::describe).on(cluster).withoutEffect("IncludeShared");
         service.write(StopDbClusterRequest.class, api::stop).on(cluster);
         service.write(StartDbClusterRequest.class, api::start).on(cluster);
+        service.write(FailoverDbClusterRequest.class, api::failOver).on(cluster);
         service.write(DeleteDbClusterRequest.class, api::delete).on(cluster);
         // Terraform reads this for each cluster.
         service.read(

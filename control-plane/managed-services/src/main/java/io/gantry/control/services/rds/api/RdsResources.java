@@ -24,12 +24,7 @@ import software.amazon.awssdk.core.SdkPojo;
 
 /** Declares the types of resource of RDS. */
 final class RdsResources {
-    static final RowKind<Database> INSTANCES = new RowKind<>(
-            RdsState.DATABASES,
-            RdsState.INSTANCE_TYPE,
-            "DBInstance",
-            "DBInstanceIdentifier",
-            Errors.of("DBInstance", "").withQuota("InstanceQuotaExceeded"));
+    static final RowKind<Database> INSTANCES = instancesNamedBy("DBInstanceIdentifier");
     static final RowKind<Database> CLUSTERS = new RowKind<>(
             RdsState.DATABASES,
             RdsState.CLUSTER_TYPE,
@@ -88,6 +83,15 @@ final class RdsResources {
     }
 
     private RdsResources() {}
+
+    static RowKind<Database> instancesNamedBy(String member) {
+        return new RowKind<>(
+                RdsState.DATABASES,
+                RdsState.INSTANCE_TYPE,
+                "DBInstance",
+                member,
+                Errors.of("DBInstance", "").withQuota("InstanceQuotaExceeded"));
+    }
 
     /**
      * Applies a request's {@code Filters}, whose values are names or ARNs.

@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
 public final class Backups {
     private static final long DAY_MILLIS = 86_400_000;
     private static final long RETRY_MILLIS = 3_600_000;
+    private static final long ARCHIVE_WAIT_MILLIS = 300_000;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -36,11 +37,34 @@ public final class Backups {
     public static Resource<DbSnapshot> row(Resource<Database> source, String type, String name, long nowMillis) {
         Database database = source.model();
         return Resource.of(
-                        RowIds.of(
-                                database.cluster() == null ? RdsState.SNAPSHOT_TYPE : RdsState.CLUSTER_SNAPSHOT_TYPE,
-                                name),
+                        id(database, name),
                         new DbSnapshot(type, RowIds.name(source), database, ebsId(database, name, nowMillis)))
                 .withTags(database.settings().copyTagsToSnapshot() ? source.tags() : Map.of());
+    }
+
+    private static String id(Database database, String name) {
+        return RowIds.of(database.cluster() == null ? RdsState.SNAPSHOT_TYPE : RdsState.CLUSTER_SNAPSHOT_TYPE, name);
+    }
+
+    private static String dailyPrefix(Resource<Database> source) {
+        return "rds:" + RowIds.name(source) + '-';
+    }
+
+    /** The daily snapshots of a database. */
+    public static List<Resource<DbSnapshot>> automated(View view, Resource<Database> source) {
+        return RdsState.SNAPSHOTS
+                .list(view, id(source.model(), dailyPrefix(source)))
+                .filter(row ->
+                        row.model().source().resourceId().equals(source.model().resourceId()))
+                .toList();
+    }
+
+    /** Whether a database is to be backed up now. */
+    public static boolean areTaken(ServerView server, Database database) {
+        return database.settings().backupRetentionPeriod() > 0
+                && server.row() != null
+                && server.server().initialized()
+                && server.spec().intent().goal() == Intent.Goal.RUNNING;
     }
 
     /** It derives from a ciphertext, so that no user can guess it. */
@@ -68,24 +92,29 @@ public final class Backups {
         return row.createdAtMillis() + database.settings().backupRetentionPeriod() * DAY_MILLIS <= nowMillis;
     }
 
-    /** The latest complete snapshot outlives the retention period, unless that is 0. */
+    /**
+     * The latest complete snapshot outlives the retention period, unless that is 0. So does the one from which archived
+     * WAL leads to the period's start. A snapshot is also due when the archive begins, or has had a gap.
+     */
     static List<Command> daily(
             ServerView server, Resource<Database> source, List<Resource<DbSnapshot>> automated, long nowMillis) {
         State state = server.state();
         var settings = source.model().settings();
         boolean enabled = settings.backupRetentionPeriod() > 0;
+        Archive.Span span = ArchiveState.of(state, source.model().serverId()).last();
         long latest = automated.stream()
                 .filter(row -> row.model().status(state).equals(ServerView.AVAILABLE))
+                .filter(row -> span == null || isExpired(row, source.model(), nowMillis))
                 .mapToLong(Resource::createdAtMillis)
                 .max()
                 .orElse(0);
         long windowStart = nowMillis - Math.floorMod(nowMillis - windowOffsetMillis(settings), DAY_MILLIS);
         var commands = new ArrayList<Command>();
-        boolean due = enabled
-                && server.row() != null
-                && server.server().initialized()
-                && !server.primary().isLost(nowMillis)
-                && server.spec().intent().goal() == Intent.Goal.RUNNING;
+        // One that precedes the archive would be followed by another at once.
+        boolean awaitsArchive = source.model().archives(state)
+                && span == null
+                && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
+        boolean due = areTaken(server, source.model()) && !server.primary().isLost(nowMillis) && !awaitsArchive;
         for (Resource<DbSnapshot> row : automated) {
             boolean abandoned =
                     row.model().status(state).equals("failed") && row.createdAtMillis() + RETRY_MILLIS <= nowMillis;
@@ -94,14 +123,14 @@ public final class Backups {
                     || (row.createdAtMillis() < latest && isExpired(row, source.model(), nowMillis))) {
                 commands.add(deletion(state, row));
             }
-            due &= row.createdAtMillis() < windowStart;
+            boolean precedesSpan = span != null
+                    && row.createdAtMillis() < span.beganMillis()
+                    && !row.model().status(state).equals("creating");
+            due &= row.createdAtMillis() < windowStart || precedesSpan;
         }
-        if (due) {
-            var row = row(
-                    source,
-                    DbSnapshot.AUTOMATED,
-                    "rds:" + RowIds.name(source) + '-' + TIME.format(Instant.ofEpochMilli(nowMillis)),
-                    nowMillis);
+        String name = dailyPrefix(source) + TIME.format(Instant.ofEpochMilli(nowMillis));
+        if (due && RdsState.SNAPSHOTS.find(state, id(source.model(), name)) == null) {
+            var row = row(source, DbSnapshot.AUTOMATED, name, nowMillis);
             commands.add(Command.Atomic.of(List.of(start(server, row), new ResourceCommands.PutResource(row))));
         }
         return commands;

@@ -1,8 +1,14 @@
 package io.gantry.control.services.rds.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Passwords;
+import io.gantry.control.services.engines.core.Server;
+import io.gantry.control.services.engines.core.ServerSpec;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
@@ -14,6 +20,7 @@ import software.amazon.awssdk.services.rds.model.DBCluster;
  * @param settings also those of a cluster, as far as an instance has them; without password and tags
  * @param cluster the other settings of a cluster; null for an instance
  * @param data null for the instance of a cluster
+ * @param reader null unless it joined a cluster that had an instance
  */
 public record Database(
         String resourceId,
@@ -21,19 +28,39 @@ public record Database(
         @Nullable DBCluster cluster,
         @Nullable Data data,
         Intent intent,
-        @Nullable Deletion deletion) {
+        @Nullable Deletion deletion,
+        @Nullable Reader reader) {
     /**
      * What belongs to its server.
      *
      * @param domain follows its name in its host name
      * @param secret the name of the secret with the managed password, if any
      * @param restoredFrom the id of the EBS snapshot, if any
+     * @param recovery what follows that snapshot, for a restore to a point in time
      */
     public record Data(
             String domain,
             Passwords passwords,
             @Nullable String secret,
-            @Nullable String restoredFrom) {}
+            @Nullable String restoredFrom,
+            @Nullable Recovery recovery) {}
+
+    /**
+     * The archived WAL that a new server replays.
+     *
+     * @param server the source
+     * @param sinceMillis the start of the snapshot
+     */
+    public record Recovery(String server, int span, long sinceMillis, ServerSpec.Target target) {}
+
+    /**
+     * How an instance joined its cluster.
+     *
+     * @param second which of the cluster's two places it has
+     * @param sequence higher than that of the other instance
+     * @param epoch that of the server's roles then
+     */
+    public record Reader(boolean second, int sequence, int epoch) {}
 
     /** What a deletion keeps. The final snapshot is the id of a row. */
     public record Deletion(@Nullable String finalSnapshot, boolean keepsBackups) {}
@@ -51,7 +78,26 @@ public record Database(
         return resourceId.replace("cluster-", "db-").toLowerCase(Locale.ROOT);
     }
 
+    /** Null unless it is the instance of a cluster. */
+    @Nullable String slot() {
+        String of = settings.dbClusterIdentifier();
+        return of == null ? null : ClusterMembers.slot(of, reader != null && reader.second());
+    }
+
+    /** Whether its WAL is to be archived. */
+    public boolean archives(View view) {
+        return engine().program() == Engine.POSTGRES
+                && settings.backupRetentionPeriod() > 0
+                && view.level() >= ArchiveState.LEVEL;
+    }
+
+    /** Null unless its server has yet to reach a point in time. */
+    public @Nullable Recovery recovery(View view) {
+        Resource<Server> server = EngineState.SERVERS.find(view, serverId());
+        return data == null || (server != null && server.model().initialized()) ? null : data.recovery();
+    }
+
     public Database with(Intent next) {
-        return new Database(resourceId, settings, cluster, data, next, deletion);
+        return new Database(resourceId, settings, cluster, data, next, deletion, reader);
     }
 }

@@ -32,6 +32,7 @@ public final class DatabaseLifecycle implements ServerOwner {
     public boolean isUsed(State state) {
         return state.get(RdsState.DATABASES.table()).size()
                         + state.get(RdsState.SNAPSHOTS.table()).size()
+                        + state.get(ArchiveState.ARCHIVES).size()
                 > 0;
     }
 
@@ -49,7 +50,7 @@ public final class DatabaseLifecycle implements ServerOwner {
                 .list(state, "")
                 .filter(row -> row.model().type().equals(DbSnapshot.AUTOMATED))
                 .collect(Collectors.groupingBy(row -> row.model().source().resourceId())));
-        var commands = new ArrayList<Command>();
+        var commands = new ArrayList<>(ArchiveRetention.commands(state, nowMillis));
         RdsState.DATABASES
                 .list(state, "")
                 .forEach(row -> commands.addAll(next(

@@ -4,6 +4,8 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Resources;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
@@ -11,7 +13,9 @@ import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -27,7 +31,8 @@ public final class DatabaseServers {
 
     public static ServerView of(State state, Resource<Database> any) {
         Resource<Database> row = RdsState.holder(state, any);
-        Resource<Database> writer = RdsState.writer(state, row);
+        ClusterMembers members = ClusterMembers.of(state, row);
+        Resource<Database> writer = members.writer();
         Database database = row.model();
         var settings = database.settings();
         Database.Data data = Check.present(database.data(), row.id());
@@ -35,28 +40,40 @@ public final class DatabaseServers {
         String name = RowIds.name(row);
         var names = new ArrayList<String>();
         var dimensions = new ArrayList<List<String>>();
-        var parameters = new TreeMap<>(EngineState.parameters(state, RdsState.parameterGroupId(database)));
+        var parameters = new TreeMap<>(parameters(state, database));
+        var readerNames = new ArrayList<String>();
+        for (Resource<Database> instance : members.active()) {
+            (instance.equals(members.reader()) ? readerNames : names).add(RowIds.name(instance) + '.' + data.domain());
+        }
+        Database first = writer == null ? null : members.active().getFirst().model();
+        if (first != null) {
+            parameters.putAll(parameters(state, first));
+        }
         if (writer != null) {
-            names.add(RowIds.name(writer) + '.' + data.domain());
             dimensions.add(List.of("DBInstanceIdentifier", RowIds.name(writer)));
-            parameters.putAll(EngineState.parameters(state, RdsState.parameterGroupId(writer.model())));
         }
         if (isCluster) {
-            names.addAll(clusterEndpoints(row));
+            names.add(clusterEndpoints(row).getFirst());
+            (members.reader() == null ? names : readerNames)
+                    .add(clusterEndpoints(row).getLast());
             dimensions.add(List.of("DBClusterIdentifier", name));
         }
         String forceTls = parameters.remove("rds.force_ssl");
         String log = database.engine().logName();
         var subnets = EngineState.subnetGroup(state, RdsState.subnetGroupId(database));
-        var storage =
-                new ServerSpec.Storage(settings.allocatedStorage(), settings.storageEncrypted(), data.restoredFrom());
+        var storage = new ServerSpec.Storage(
+                settings.allocatedStorage(),
+                settings.storageEncrypted(),
+                data.restoredFrom(),
+                data.recovery() == null ? null : data.recovery().target());
         var network = new ServerSpec.Network(
                 subnets.vpcId(),
                 subnets.subnets(),
                 settings.vpcSecurityGroupIds(),
                 settings.port(),
-                writer != null && writer.model().settings().publiclyAccessible(),
-                names);
+                first != null && first.settings().publiclyAccessible(),
+                names,
+                readerNames);
         var access = new ServerSpec.Access(
                 settings.masterUsername(),
                 Objects.toString(settings.dbName(), ""),
@@ -73,19 +90,41 @@ public final class DatabaseServers {
                         database.serverId(),
                         RdsState.DATABASES.reference(row.id()),
                         new Engine.Version(database.engine().program(), database.majorVersion()),
-                        isCluster ? intent(row, writer) : database.intent(),
-                        size(database, writer),
+                        isCluster ? intent(row, members.latest()) : database.intent(),
+                        members.active().stream()
+                                .map(instance -> size(database, instance))
+                                .max(Comparator.comparingLong(Resources::memoryMib))
+                                .orElseGet(() -> size(database, null)),
                         storage,
                         network,
                         access,
                         parameters,
-                        settings.multiAZ() ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
+                        settings.multiAZ() || members.reader() != null
+                                ? ServerSpec.Recovery.STANDBY
+                                : ServerSpec.Recovery.WAIT,
                         logGroup,
                         dimensions,
                         row.tags()));
     }
 
-    /** The writer's and the readers' endpoint, which both lead to its instance. */
+    public static Map<String, String> parameters(View view, Database database) {
+        return EngineState.parameters(view, RdsState.parameterGroupId(database));
+    }
+
+    /** False while it has the script of a release whose standby serves no reads. */
+    public static boolean canServeReads(ServerView server) {
+        var service = server.primary().service();
+        var row = service == null
+                ? null
+                : ClusterState.of(server.state())
+                        .taskDefinitions()
+                        .get(service.primary().taskDefinition());
+        return row == null
+                || row.definition().containerDefinitions().getFirst().environment().stream()
+                        .anyMatch(variable -> variable.value().contains("hot_standby_options"));
+    }
+
+    /** The writer's and the reader's endpoint. */
     public static List<String> clusterEndpoints(Resource<Database> row) {
         return Stream.of(".cluster-", ".cluster-ro-")
                 .map(kind -> RowIds.name(row)
@@ -127,7 +166,7 @@ public final class DatabaseServers {
         if (intent.deleting()) {
             return intent.activity();
         }
-        Resource<Database> writer = RdsState.writer(state, row);
+        Resource<Database> writer = ClusterMembers.of(state, row).latest();
         boolean idleCluster = row.model().cluster() != null
                 && intent.goal() == Intent.Goal.RUNNING
                 && (writer == null || writer.version() >= row.version());

@@ -3,6 +3,7 @@ package io.gantry.control.services.rds.core;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerView;
 
 /**
@@ -14,6 +15,11 @@ import io.gantry.control.services.engines.core.ServerView;
  */
 public record DbSnapshot(String type, String sourceName, Database source, String ebsId) {
     public static final String AUTOMATED = "automated";
+
+    /** The id of the row that its source has or had. */
+    public String sourceId() {
+        return RowIds.of(source.cluster() == null ? RdsState.INSTANCE_TYPE : RdsState.CLUSTER_TYPE, sourceName);
+    }
 
     public String status(View view) {
         var stored = EbsState.SNAPSHOTS.find(view, ebsId);

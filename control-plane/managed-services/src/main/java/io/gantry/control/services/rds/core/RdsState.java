@@ -12,7 +12,6 @@ import io.gantry.control.services.engines.core.RowIds;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Declares the state of RDS. */
 public final class RdsState {
@@ -25,10 +24,9 @@ public final class RdsState {
     public static final String CLUSTER_PARAMETER_GROUP_TYPE = "rds:cluster-pg";
     public static final String OPTION_GROUP_TYPE = "rds:og";
 
-    /** The unique name of an instance is that of its cluster, which therefore has one instance. */
     public static final ResourceType<Database> DATABASES = ResourceType.of(
                     "rds.databases", Database.class, "The database", EngineState.DUPLICATE)
-            .uniqueName(database -> database.settings().dbClusterIdentifier())
+            .uniqueName(Database::slot)
             .quota(80, "QuotaExceeded")
             .build();
 
@@ -42,17 +40,13 @@ public final class RdsState {
     public static void declare(Schema.Builder schema) {
         DATABASES.declare(schema);
         SNAPSHOTS.declare(schema);
+        ArchiveState.declare(schema);
     }
 
     /** The row that has the data: the cluster of an instance, or else the row itself. */
     public static Resource<Database> holder(View view, Resource<Database> row) {
         String cluster = row.model().settings().dbClusterIdentifier();
         return cluster == null ? row : Check.present(DATABASES.find(view, RowIds.of(CLUSTER_TYPE, cluster)), cluster);
-    }
-
-    /** The instance of a cluster, if it has one; an instance is its own. */
-    public static @Nullable Resource<Database> writer(View view, Resource<Database> row) {
-        return row.model().cluster() == null ? row : DATABASES.findByName(view, RowIds.name(row));
     }
 
     static String subnetGroupId(Database database) {

@@ -19,7 +19,7 @@ explain() {
 
 # A standby that may be promoted never changes its data.
 await_primary() {
-    until [ "$synchronous" = false ] && [ -n "$primary_address" ] && sql "$primary_address" -c CHECKPOINT 2>/dev/null; do
+    until [ "$synchronous" = false ] && [ -n "$primary_address" ] && sql "$primary_address" -c 'SELECT pg_current_wal_lsn()' -c CHECKPOINT &>/dev/null; do
         explain 'It waits for the primary.'
         sleep 1
     done
@@ -76,6 +76,7 @@ install_copy() {
 # Rewinds a former primary, or else copies the new one. Usable data stays until the copy is complete.
 follow_primary() {
     local attempts=0
+    rm -rf "$PGDATA/pg_replslot/$archive_slot"
     if [ -f "$run/outdated" ] && rm "$run/outdated" && [ "$synchronous" = false ]; then
         # A standby has nothing that the primary lacks, so without room for two copies its data goes first.
         await_primary
@@ -116,6 +117,24 @@ watch_standby() {
             stop_engine
             last_progress='' was_restarted=true next_watch=0
         fi
+    fi
+}
+
+# A standby serves reads only with limits that are no lower than those of the WAL that it replays.
+hot_standby_options() {
+    local each needed
+    printf '%s\n' --hot_standby=on --hot_standby_feedback=on
+    for each in max_connections max_worker_processes max_wal_senders max_prepared_xacts=max_prepared_transactions max_locks_per_xact=max_locks_per_transaction; do
+        needed=$(LC_ALL=C pg_controldata | grep "^${each%=*} setting:" | tr -cd 0-9)
+        if ((needed > $(postgres -C "${each#*=}"))); then echo "--${each#*=}=$needed"; fi
+    done
+}
+
+# Its replay pauses when the primary has raised one of those limits.
+watch_replay() {
+    if [ "$serves_reads" = true ] && ((SECONDS >= ${next_replay_check:-0})); then
+        next_replay_check=$((SECONDS + 10))
+        if [ "$(sql "$run" -c 'SELECT pg_is_wal_replay_paused()' 2>/dev/null)" = t ]; then stop_engine; fi
     fi
 }
 

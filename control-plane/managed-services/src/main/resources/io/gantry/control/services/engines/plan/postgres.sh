@@ -9,7 +9,7 @@ fi
 
 # These sessions wait for no standby, show and log no password, and use a database that no user can change.
 quiet_options=(-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none
-    -c log_min_error_statement=panic -c log_min_duration_statement=-1 -c log_min_duration_sample=-1
+    -c client_min_messages=error -c log_min_error_statement=panic -c log_min_duration_statement=-1 -c log_min_duration_sample=-1
     -c default_transaction_read_only=off -c lock_timeout=3s -c pg_stat_statements.track=none -c track_activities=off)
 export HOME=/tmp PGDATA=/data/db PGUSER=rdsadmin PGDATABASE=rdsadmin PGCONNECT_TIMEOUT=2 PGOPTIONS=${quiet_options[*]}
 
@@ -63,6 +63,7 @@ ssl = on
 ssl_cert_file = '$run/server.crt'
 ssl_key_file = '$run/server.key'
 hot_standby = off
+$(recovery_configuration)
 END
     if [ "$has_standby" = true ]; then echo "wal_keep_size = $((wal_mib < 4096 ? wal_mib : 4096))MB"; fi
     if [ "$role" = standby ] && [ -n "$primary_address" ]; then
@@ -88,7 +89,7 @@ END
 }
 
 launch() {
-    local libc
+    local libc options=()
     rm -rf /data/new $PGDATA/postmaster.pid "$run"/.s.PGSQL.*
     install_copy
     if [ "$role" = standby ]; then
@@ -101,10 +102,12 @@ launch() {
     if [ "$libc" != "$(content $PGDATA/gantry.libc)" ]; then
         fail "The indexes were sorted by $(content $PGDATA/gantry.libc), but the image has $libc. Name a matching image in the setting engine-images."
     fi
-    if [ ! -f $PGDATA/standby.signal ]; then set_admin_password || exit; fi
+    prepare_recovery || exit
+    if [ ! -f $PGDATA/standby.signal ] && [ ! -f $PGDATA/recovery.signal ]; then set_admin_password || exit; fi
+    if [ "$role/$serves_reads" = standby/true ]; then mapfile -t options < <(hot_standby_options); fi
     # The connections that users make from within the engine would inherit these.
     unset PGUSER PGDATABASE PGCONNECT_TIMEOUT PGOPTIONS
-    exec postgres
+    exec postgres "${options[@]}"
 }
 
 answers() {
@@ -119,7 +122,7 @@ configure() {
     if [ "$role" = standby ]; then return; fi
     if [ -f $PGDATA/standby.signal ]; then pg_ctl promote -s -t 5; fi
     if [ $readiness != 0 ]; then return 1; fi
-    # A snapshot that was taken during a promotion gets its new password with the next start.
+    # Data that has just ended its recovery gets its new password with the next start.
     if ! has_admin_password && [[ $(sql "$run" -c '' 2>&1) == *'password authentication failed'* ]]; then
         stop_engine
         return 1
@@ -130,10 +133,11 @@ configure() {
 
 maintain() {
     if [ "$role" = standby ]; then
-        if [ -f "$run/configured" ]; then watch_standby; fi
+        if [ -f "$run/configured" ]; then watch_standby && watch_replay; fi
     elif (($(uptime_seconds) >= ${next_check:-0})) && [ -n "$engine" ] && ! is_launching; then
         next_check=$(($(uptime_seconds) + 2))
         watch_isolation
+        if [[ ${parameters,,} == *max_slot_wal_keep_size* ]]; then limit_wal 2>/dev/null; fi
         if [ -f "$run/configured" ] && enables_logical_replication "$(content "$run/started")"; then grant_replication 2>/dev/null; fi
     fi
 }

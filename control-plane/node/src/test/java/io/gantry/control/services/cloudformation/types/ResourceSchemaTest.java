@@ -111,6 +111,7 @@ class ResourceSchemaTest {
                 VPC.InstanceTenancy Instance.InstanceType Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
                 Delivery.FieldDelimiter Schedule.GroupName CacheCluster.TransitEncryptionEnabled
                 DBCluster.Engine DBCluster.MasterUsername DBInstance.DBSnapshotIdentifier DBInstance.Engine
+                DBInstance.RestoreTime DBInstance.SourceDBInstanceIdentifier DBInstance.SourceDbiResourceId DBInstance.UseLatestRestorableTime
                 """);
     }
 

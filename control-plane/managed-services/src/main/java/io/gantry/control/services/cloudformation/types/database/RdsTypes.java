@@ -10,7 +10,7 @@ import io.gantry.control.services.rds.core.RdsState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
@@ -30,6 +30,9 @@ public final class RdsTypes {
             RdsRequest.class, "DbInstance", "DBInstanceIdentifier", RdsState.INSTANCE_TYPE, "DBInstanceNotFound");
     private static final Calls CLUSTER = new Calls(
             RdsRequest.class, "DbCluster", "DBClusterIdentifier", RdsState.CLUSTER_TYPE, "DBClusterNotFoundFault");
+    private static final String CREATE = "Create%s";
+    private static final String TO_POINT_IN_TIME = "Restore%sToPointInTime";
+    private static final String LATEST = "UseLatestRestorableTime";
     private static final String LOGS = "EnableCloudwatchLogsExports";
     private static final String SECRET_ARN = "MasterUserSecret.SecretArn";
     private static final Map<String, Object> DEFAULTS = Map.of(
@@ -69,7 +72,15 @@ public final class RdsTypes {
                         "InstanceCreateTime",
                         SECRET_ARN)
                 .collect(Collectors.toMap(name -> name, name -> name));
-        return database("AWS::RDS::DBInstance", INSTANCE, "DBSnapshotIdentifier", "Restore%sFromDbSnapshot", ofInstance)
+        return database(
+                        "AWS::RDS::DBInstance",
+                        INSTANCE,
+                        "DBSnapshotIdentifier",
+                        "Restore%sFromDbSnapshot",
+                        ofInstance,
+                        "SourceDBInstanceIdentifier",
+                        "SourceDbiResourceId",
+                        "RestoreTime")
                 .properties("VPCSecurityGroups")
                 .notReplacedBy("Port")
                 .withoutEffect(
@@ -94,7 +105,16 @@ public final class RdsTypes {
                 "DbClusterResourceId",
                 SECRET_ARN,
                 SECRET_ARN);
-        return database("AWS::RDS::DBCluster", CLUSTER, "SnapshotIdentifier", "Restore%sFromSnapshot", attributes)
+        return database(
+                        "AWS::RDS::DBCluster",
+                        CLUSTER,
+                        "SnapshotIdentifier",
+                        "Restore%sFromSnapshot",
+                        attributes,
+                        "SourceDBClusterIdentifier",
+                        "SourceDbClusterResourceId",
+                        "RestoreToTime",
+                        "RestoreType")
                 .replacedBy("MasterUsername")
                 .withoutEffect("DBInstanceParameterGroupName", "PerformanceInsightsEnabled")
                 .build();
@@ -113,20 +133,35 @@ public final class RdsTypes {
                 .arn();
     }
 
+    /** Takes the properties that name the source and the time of a restore to a point in time last. */
     private static ResourceHandler.Builder database(
-            String type, Calls calls, String snapshot, String restore, Map<String, String> attributes) {
-        Predicate<ResourceContext> restores =
-                context -> !context.properties().text(snapshot, "").isEmpty();
+            String type,
+            Calls calls,
+            String snapshot,
+            String restore,
+            Map<String, String> attributes,
+            String... pointInTime) {
+        Function<Properties, String> operation =
+                properties -> !properties.text(snapshot, "").isEmpty()
+                        ? restore
+                        : Stream.of(pointInTime)
+                                        .anyMatch(name -> name.startsWith("Source")
+                                                && !properties.text(name, "").isEmpty())
+                                ? TO_POINT_IN_TIME
+                                : CREATE;
         return calls.serverType(type)
                 .lowerCaseName(calls.nameMember(), 63)
                 .properties(snapshot, "DeleteAutomatedBackups")
-                .replacedBy(snapshot, "Engine")
+                .properties(pointInTime)
+                .properties(LATEST)
+                .replacedBy(snapshot, "Engine", LATEST)
+                .replacedBy(pointInTime)
                 .attributes(attributes.keySet().toArray(String[]::new))
                 .normalize(properties -> properties.renamed("VPCSecurityGroups", "VpcSecurityGroupIds"))
-                .create(context ->
-                        calls.create(context, restores.test(context) ? restore : "Create%s", context.properties()))
+                .create(context -> create(context, calls, operation.apply(context.properties())))
                 .configure(context -> {
-                    if (context.isUpdate() || restores.test(context)) {
+                    if (context.isUpdate()
+                            || !operation.apply(context.properties()).equals(CREATE)) {
                         modify(context, calls);
                     }
                     calls.updateTags(context);
@@ -138,6 +173,18 @@ public final class RdsTypes {
                     return Calls.isAvailable(described);
                 })
                 .delete(context -> delete(context, calls), calls.notFound());
+    }
+
+    private static String create(ResourceContext context, Calls calls, String operation) {
+        Properties properties = context.properties();
+        if (operation.equals(TO_POINT_IN_TIME) && calls.equals(INSTANCE)) {
+            if (!properties.has("RestoreTime") && !properties.has(LATEST)) {
+                throw new ResourceException(
+                        "Gantry does not support read replicas. A restore needs RestoreTime or " + LATEST + '.');
+            }
+            properties = properties.with("TargetDBInstanceIdentifier", properties.required(calls.nameMember()));
+        }
+        return calls.create(context, operation, properties);
     }
 
     private static void modify(ResourceContext context, Calls calls) {
