@@ -8,6 +8,25 @@ function address(endpoint: { Address?: string; Port?: number } | undefined): str
     return endpoint && `${endpoint.Address}:${endpoint.Port}`;
 }
 
+/** The cache clusters, each with its role in its group and with what it waits for. */
+async function loadCaches() {
+    const [clusters, groups, events] = await Promise.all([
+        listAll("elasticache", "describeCacheClusters", { ShowCacheNodeInfo: true }, "CacheClusters", "Marker"),
+        listAll("elasticache", "describeReplicationGroups", {}, "ReplicationGroups", "Marker"),
+        listAll("elasticache", "describeEvents", {}, "Events", "Marker"),
+    ]);
+    const members = groups.flatMap((group) => group.NodeGroups?.[0]?.NodeGroupMembers ?? []);
+    return clusters.map((cache) => ({
+        ...cache,
+        role: members.find((member) => member.CacheClusterId === cache.CacheClusterId)?.CurrentRole,
+        problem: events.find(
+            (event) =>
+                event.SourceIdentifier === (cache.ReplicationGroupId ?? cache.CacheClusterId) &&
+                event.SourceType === (cache.ReplicationGroupId ? "replication-group" : "cache-cluster"),
+        )?.Message,
+    }));
+}
+
 export default function Databases() {
     return (
         <Page title="Databases">
@@ -52,15 +71,30 @@ export default function Databases() {
                 source={["elasticache", "clusters"]}
                 id={(cache) => cache.CacheClusterId}
                 empty="Create one with aws elasticache create-replication-group."
-                load={() =>
-                    listAll("elasticache", "describeCacheClusters", { ShowCacheNodeInfo: true }, "CacheClusters", "Marker")
-                }
+                load={loadCaches}
                 columns={{
                     Cache: (cache) => cache.CacheClusterId,
                     "Replication group": (cache) => cache.ReplicationGroupId,
+                    Role: (cache) => cache.role,
                     Status: (cache) => <Status of={cache.CacheClusterStatus} />,
                     Size: (cache) => cache.CacheNodeType,
                     Endpoint: (cache) => address(cache.CacheNodes?.[0]?.Endpoint),
+                    Problem: (cache) => cache.problem,
+                }}
+            />
+            <Listing
+                title="Cache snapshots"
+                label="cache snapshots"
+                source={["elasticache", "snapshots"]}
+                id={(snapshot) => snapshot.SnapshotName}
+                empty="There are no snapshots of caches."
+                load={() => listAll("elasticache", "describeSnapshots", {}, "Snapshots", "Marker")}
+                columns={{
+                    Snapshot: (snapshot) => snapshot.SnapshotName,
+                    Cache: (snapshot) => snapshot.ReplicationGroupId ?? snapshot.CacheClusterId,
+                    Type: (snapshot) => snapshot.SnapshotSource,
+                    Status: (snapshot) => <Status of={snapshot.SnapshotStatus} />,
+                    Started: (snapshot) => <Time at={snapshot.NodeSnapshots?.[0]?.SnapshotCreateTime} />,
                 }}
             />
             <Listing

@@ -104,4 +104,16 @@ resource "aws_elasticache_replication_group" "secured" {
   at_rest_encryption_enabled = true
   auth_token                 = "a-token-of-revision-${var.revision}"
   auth_token_update_strategy = "ROTATE"
+  num_cache_clusters         = 4 - var.revision
+  automatic_failover_enabled = true
+  multi_az_enabled           = true
+  snapshot_retention_limit   = var.revision
+}
+
+resource "aws_elasticache_replication_group" "growing" {
+  replication_group_id    = "growing"
+  description             = "Gets a replica"
+  node_type               = "cache.t3.micro"
+  num_node_groups         = 1
+  replicas_per_node_group = var.revision - 1
 }

@@ -233,7 +233,7 @@ public final class Modules implements Schema.Source {
     private static Stream<ServiceModule> onEngines(NodeContext node, TaskCommands tasks, NodeLogic.Choices choices) {
         return Stream.of(
                 new RdsModule(node, tasks, choices.dnsDomain()),
-                new ElastiCacheModule(node, choices.dnsDomain()),
+                new ElastiCacheModule(node, choices.tls(), choices.dnsDomain()),
                 new EnginesModule(node, tasks, choices.tls(), choices.engines().images(), SERVER_OWNERS),
                 new SqsModule(node, tasks, choices.engines()),
                 new LambdaModule(

@@ -3,6 +3,7 @@ package io.gantry.control.contract.services;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import io.gantry.control.services.elasticache.TestCaches;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -47,6 +48,15 @@ final class ElastiCacheContract extends ServiceContract<ElastiCacheClient> {
             .quota("elasticache.caches", "ClusterQuotaForCustomerExceeded")
             .delete((c, it) -> c.deleteReplicationGroup(r -> r.replicationGroupId(it.name())))
             .deletionTakes(Duration.ofSeconds(6));
+    private final ResourceContract<ElastiCacheClient> snapshot = tagged("snapshot", (c, name) -> {
+                group.get(0);
+                TestCaches.makeAvailable(node());
+                c.createSnapshot(r ->
+                        r.snapshotName(name).replicationGroupId(group.name()).tags(tagsOf(name)));
+            })
+            .notFound("SnapshotNotFoundFault")
+            .quota("elasticache.snapshots", "SnapshotQuotaExceededFault")
+            .delete((c, it) -> c.deleteSnapshot(r -> r.snapshotName(it.name())));
     private final ResourceContract<ElastiCacheClient> subnets = tagged(
                     "subnetgroup",
                     (c, name) -> c.createCacheSubnetGroup(r -> r.cacheSubnetGroupName(name)
@@ -80,7 +90,49 @@ final class ElastiCacheContract extends ServiceContract<ElastiCacheClient> {
         write(c -> c.modifyReplicationGroup(
                 r -> r.replicationGroupId(group.name()).authToken(secret("the-second-auth-token"))));
         write(c -> c.rebootCacheCluster(r -> r.cacheClusterId(cluster.name()).cacheNodeIdsToReboot("0001")));
+        read(c -> c.describeSnapshots(_ -> {}))
+                .lists(snapshot)
+                .on(arn("snapshot:*"))
+                .otherFilter("SnapshotSource", "system");
+        read(c -> c.describeSnapshots(r -> r.snapshotName(snapshot.name())));
+        configure("CreateSnapshot", each -> each.needs("elasticache:CreateSnapshot", group::arn));
+        read(c -> {
+                    // Without workers, each cache waits for a place.
+                    cluster.get(0);
+                    cluster.get(1);
+                    group.get(0);
+                    advance(Duration.ofSeconds(15));
+                    c.describeEvents(_ -> {});
+                })
+                .on("*")
+                .otherFilter("SourceType", "cache-cluster");
+        replicas();
         groups();
+    }
+
+    private void replicas() {
+        write(this::addReplica);
+        write(c -> {
+            addReplica(client());
+            c.decreaseReplicaCount(
+                    r -> r.replicationGroupId(group.name()).newReplicaCount(0).applyImmediately(true));
+        });
+        write(c -> {
+            addReplica(client());
+            client().modifyReplicationGroup(
+                            r -> r.replicationGroupId(group.name()).automaticFailoverEnabled(true));
+            TestCaches.makeAvailable(node());
+            c.testFailover(r -> r.replicationGroupId(group.name()).nodeGroupId("0001"));
+        });
+    }
+
+    private void addReplica(ElastiCacheClient c) {
+        // The node has no certificate authority.
+        client().modifyReplicationGroup(r -> r.replicationGroupId(group.name())
+                .transitEncryptionEnabled(false)
+                .authTokenUpdateStrategy("DELETE"));
+        c.increaseReplicaCount(
+                r -> r.replicationGroupId(group.name()).newReplicaCount(1).applyImmediately(true));
     }
 
     private void groups() {

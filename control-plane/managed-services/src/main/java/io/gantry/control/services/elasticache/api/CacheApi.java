@@ -3,16 +3,18 @@ package io.gantry.control.services.elasticache.api;
 import static io.gantry.control.services.engines.api.RowKind.COMBINATION;
 import static io.gantry.control.services.engines.api.RowKind.INVALID;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.elasticache.core.Cache;
+import io.gantry.control.services.elasticache.core.CacheSnapshot;
 import io.gantry.control.services.elasticache.core.CacheState;
 import io.gantry.control.services.engines.api.ParameterGroupApi;
 import io.gantry.control.services.engines.api.RowKind;
@@ -23,6 +25,7 @@ import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.engines.core.RowIds;
+import io.gantry.control.services.engines.core.ServerSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -36,19 +39,22 @@ import software.amazon.awssdk.services.elasticache.model.LogDeliveryConfiguratio
 import software.amazon.awssdk.services.elasticache.model.RebootCacheClusterRequest;
 
 /** Serves the writes to cache clusters, or those to replication groups. */
-record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
+record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain, ReplicaApi replicas) {
     static final UnaryOperator<String> MEMBERS = ServerRequests.rules(
             "CacheClusterId|ReplicationGroup(Id|Description)|CacheNodeType|Engine|Cache(Parameter|Subnet)GroupName|SecurityGroupIds"
-                    + "|Tags|Port|AuthToken.*|(Transit|AtRest)EncryptionEnabled",
+                    + "|Tags|Port|AuthToken.*|(Transit|AtRest)EncryptionEnabled|Snapshot(Name|RetentionLimit|Window)"
+                    + "|NumCacheClusters|ReplicasPerNodeGroup|AutomaticFailoverEnabled|MultiAZEnabled",
             "EngineVersion|AZMode|PreferredAvailabilityZones?|PreferredCacheClusterAZs|PreferredMaintenanceWindow|KmsKeyId"
-                    + "|AutoMinorVersionUpgrade|SnapshotWindow|SnapshottingClusterId|ApplyImmediately|LogDeliveryConfigurations");
+                    + "|AutoMinorVersionUpgrade|SnapshottingClusterId|ApplyImmediately|LogDeliveryConfigurations");
     private static final int MAX_BYTES = 8 << 10;
 
     SdkPojo create(RequestContext context, SdkPojo request) {
         boolean isGroup = kind.equals(CacheResources.GROUPS);
         String name = kind.newName(request, isGroup ? 40 : 50);
         return respond(context, request, kind.create(context, request, commands -> {
+            CacheSnapshot source = CacheSnapshotApi.source(context, request);
             var defaults = CreateReplicationGroupRequest.builder()
+                    .cacheNodeType(source == null ? null : source.settings().cacheNodeType())
                     .engine("redis")
                     .engineVersion(RequestMembers.text(request, "Engine").equalsIgnoreCase("valkey") ? "9.0" : "7.1")
                     .port(Engine.VALKEY.defaultPort())
@@ -72,39 +78,38 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                             ServerRequests.encrypt(context, ServerRequests.newPassword())),
                     false,
                     Intent.CREATE,
+                    null,
+                    null,
+                    source == null ? null : source.ebsId(),
                     null);
             Resource<Cache> row = configured(context, request, Resource.of(kind.id(name), cache), commands);
             ServerRequests.requireWorkers(context, 1, false);
-            if (isGroup) {
-                commands.add(new ResourceCommands.PutResource(clusterOfGroup(request, name, cache, row)));
+            if (source != null) {
+                COMBINATION.unless(
+                        memoryMib(row.model().settings()) >= memoryMib(source.settings()),
+                        "The snapshot needs a CacheNodeType with at least the memory of "
+                                + source.settings().cacheNodeType() + '.');
             }
-            return row;
+            return request instanceof CreateReplicationGroupRequest group
+                    ? replicas.created(context, group, row, commands)
+                    : row;
         }));
     }
 
-    private static Resource<Cache> clusterOfGroup(SdkPojo request, String name, Cache cache, Resource<Cache> group) {
-        var cluster = new Cache(
-                cache.serverId(),
-                group.model().settings(),
-                cache.host(),
-                cache.passwords(),
-                false,
-                Intent.CREATE,
-                name);
-        return Resource.of(CacheResources.CLUSTERS.id(CacheState.clusterName(group)), cluster)
-                .withTags(RequestMembers.tags(request));
+    private static int memoryMib(CreateReplicationGroupRequest settings) {
+        return Check.present(ServerSpec.sizeOf("cache.", settings.cacheNodeType()), "size")
+                .memoryMib();
     }
 
     SdkPojo modify(RequestContext context, SdkPojo request) {
         return respond(context, request, kind.update(context, request, (row, commands) -> {
             Cache old = changeable(row);
             Resource<Cache> next = configured(context, request, row, commands);
+            if (CacheState.isGroup(row)) {
+                next = replicas.modified(context, next);
+            }
             COMBINATION.unless(
-                    CacheState.server(context.state(), next).spec().size().memoryMib()
-                            >= CacheState.server(context.state(), row)
-                                    .spec()
-                                    .size()
-                                    .memoryMib(),
+                    memoryMib(next.model().settings()) >= memoryMib(old.settings()),
                     "Gantry does not change to a CacheNodeType with less memory. Create a new cache.");
             boolean restarts = !old.settings()
                     .transitEncryptionEnabled()
@@ -127,21 +132,22 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
     }
 
     SdkPojo delete(RequestContext context, SdkPojo request) {
-        return respond(
-                context,
-                request,
-                kind.update(
-                        context,
-                        request,
-                        (row, _) -> row.withModel(
-                                row.model().with(changeable(row).intent().deleted(false)))));
+        return respond(context, request, kind.update(context, request, (row, commands) -> {
+            String name = RequestMembers.text(request, "FinalSnapshotIdentifier");
+            // A second request gives up a final snapshot that cannot be taken.
+            if (row.model().finalSnapshot() == null || !name.isEmpty()) {
+                changeable(row);
+            }
+            return CacheState.deleted(
+                    row, name.isEmpty() ? null : CacheSnapshotApi.addFinal(context, kind, row, name, commands));
+        }));
     }
 
     private Cache changeable(Resource<Cache> row) {
         kind.invalidState()
                 .unless(
                         row.model().group() == null,
-                        "The cluster is the only member of a replication group; change that instead.");
+                        "The cluster is a member of a replication group; change that instead.");
         kind.invalidState().unless(!row.model().intent().deleting(), "It is being deleted.");
         return row.model();
     }
@@ -166,6 +172,7 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                 "The EngineVersion must be from 4.0 to 7.1 for redis, and from 7.2 to 9.x for valkey.");
         ServerRequests.validateClass("CacheNodeType", "cache.", given.cacheNodeType());
         ServerRequests.validatePort(given.port());
+        CacheSnapshotApi.validate(context, given);
         String family = engine
                 + given.engineVersion()
                         .substring(0, 1)
@@ -194,8 +201,11 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                         passwordsWith(context, old, tokens),
                         hasToken,
                         old.intent(),
+                        null,
+                        old.nodes(),
+                        old.restoredFrom(),
                         null))
-                .withReferences(references(context, parameters, subnets, groups));
+                .withReferences(references(context, old, parameters, subnets, groups));
     }
 
     private static Passwords passwordsWith(RequestContext context, Cache old, @Nullable String tokens) {
@@ -207,11 +217,15 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
 
     private static List<String> references(
             RequestContext context,
+            Cache cache,
             Resource<EngineState.ParameterGroup> parameters,
             Resource<EngineState.SubnetGroup> subnets,
             List<String> groups) {
         return Stream.of(
                         groups.stream().map(Ec2State.GROUPS::reference),
+                        Stream.ofNullable(cache.restoredFrom())
+                                .filter(_ -> EngineState.SERVERS.find(context.state(), cache.serverId()) == null)
+                                .map(EbsState.SNAPSHOTS::reference),
                         RowIds.references(context.state(), EngineState.SUBNET_GROUPS, subnets.id()),
                         RowIds.references(context.state(), EngineState.PARAMETER_GROUPS, parameters.id()))
                 .flatMap(each -> each)

@@ -11,6 +11,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.engines.api.ServerRequests;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -41,13 +42,17 @@ import software.amazon.awssdk.services.elasticache.model.ResetCacheParameterGrou
 public final class CacheOperations {
     private CacheOperations() {}
 
-    public static ServiceApi declare(NodeContext node, @Nullable String dnsDomain) {
+    public static ServiceApi declare(NodeContext node, NodeTls tls, @Nullable String dnsDomain) {
         var service = ServiceApi.regional(
                         node,
                         Api.query("elasticache", "2015-02-02", "http://elasticache.amazonaws.com/doc/2015-02-02/"))
                 .rejectsWith(INVALID);
-        clusters(service, new CacheApi(CLUSTERS, dnsDomain));
-        groups(service, new CacheApi(GROUPS, dnsDomain));
+        var replicas = new ReplicaApi(tls);
+        clusters(service, new CacheApi(CLUSTERS, dnsDomain, replicas));
+        groups(service, new CacheApi(GROUPS, dnsDomain, replicas));
+        replicas.declare(service);
+        CacheSnapshotApi.declare(service);
+        CacheEvents.declare(service);
         SUBNET_GROUPS.declare(
                 service,
                 CreateCacheSubnetGroupRequest.class,
@@ -70,6 +75,7 @@ public final class CacheOperations {
                 ListTagsForResourceRequest.class,
                 CLUSTERS.resource(),
                 GROUPS.resource(),
+                CacheResources.SNAPSHOTS.resource(),
                 SUBNET_GROUPS.kind().resource(),
                 PARAMETER_GROUPS.kind().resource());
         return service;
@@ -87,7 +93,9 @@ public final class CacheOperations {
                 .on(cluster)
                 .withoutEffect("ShowCacheNodeInfo");
         service.write(RebootCacheClusterRequest.class, api::reboot).on(cluster);
-        service.write(DeleteCacheClusterRequest.class, api::delete).on(cluster).rejects("FinalSnapshotIdentifier");
+        service.write(DeleteCacheClusterRequest.class, api::delete)
+                .on(cluster)
+                .on(CacheResources.SNAPSHOTS.resource(), "FinalSnapshotIdentifier");
     }
 
     private static SdkPojo describeClusters(RequestContext context, DescribeCacheClustersRequest request) {
@@ -104,7 +112,7 @@ public final class CacheOperations {
         String modes = "ClusterMode=disabled TransitEncryptionMode=required";
         configures(
                 service.write(CreateReplicationGroupRequest.class, api::create).creates(group),
-                modes + " NumCacheClusters=1 NumNodeGroups=1 ReplicasPerNodeGroup=0 NetworkType=ipv4");
+                modes + " NumNodeGroups=1 NetworkType=ipv4");
         configures(
                 service.write(ModifyReplicationGroupRequest.class, api::modify).on(group), modes);
         service.read(
@@ -114,7 +122,8 @@ public final class CacheOperations {
                 .on(group);
         service.write(DeleteReplicationGroupRequest.class, api::delete)
                 .on(group)
-                .rejects("FinalSnapshotIdentifier", "RetainPrimaryCluster");
+                .on(CacheResources.SNAPSHOTS.resource(), "FinalSnapshotIdentifier")
+                .rejects("RetainPrimaryCluster");
     }
 
     /** Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between. */
@@ -124,9 +133,9 @@ public final class CacheOperations {
                 .sensitive("AuthToken")
                 .on(PARAMETER_GROUPS.kind().resource());
         if (operation.name().startsWith("Create")) {
-            operation.on(SUBNET_GROUPS.kind().resource());
+            operation.on(SUBNET_GROUPS.kind().resource()).on(CacheResources.SNAPSHOTS.resource());
         }
-        for (String each : (fixed + " IpDiscovery=ipv4 SnapshotRetentionLimit=0").split(" ", -1)) {
+        for (String each : (fixed + " IpDiscovery=ipv4").split(" ", -1)) {
             String[] parts = each.split("=", 2);
             ServerRequests.only(operation, parts[0], parts[1]);
         }

@@ -2,6 +2,7 @@ package io.gantry.control.services.elasticache.api;
 
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.services.elasticache.core.Cache;
+import io.gantry.control.services.elasticache.core.CacheSnapshot;
 import io.gantry.control.services.elasticache.core.CacheState;
 import io.gantry.control.services.engines.api.ParameterGroupApi;
 import io.gantry.control.services.engines.api.RowKind;
@@ -27,6 +28,16 @@ final class CacheResources {
                     "ReplicationGroupAlreadyExists",
                     "InvalidReplicationGroupState",
                     "ClusterQuotaForCustomerExceeded"));
+    static final RowKind<CacheSnapshot> SNAPSHOTS = new RowKind<>(
+            CacheState.SNAPSHOTS,
+            CacheState.SNAPSHOT_TYPE,
+            "Snapshot",
+            "SnapshotName",
+            new Errors(
+                    new ErrorType(404, "SnapshotNotFoundFault"),
+                    "SnapshotAlreadyExistsFault",
+                    "InvalidSnapshotState",
+                    "SnapshotQuotaExceededFault"));
     static final SubnetGroupApi SUBNET_GROUPS = new SubnetGroupApi(SubnetGroupApi.kind(
             CacheState.SUBNET_GROUP_TYPE,
             "CacheSubnetGroup",

@@ -9,7 +9,8 @@ import io.gantry.control.services.engines.api.SubnetGroupApi;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerView;
 import java.time.Instant;
-import java.util.stream.Stream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.CacheCluster;
 import software.amazon.awssdk.services.elasticache.model.CacheNode;
@@ -25,36 +26,31 @@ final class CacheViews {
     private CacheViews() {}
 
     static SdkPojo of(Scope scope, Resource<Cache> row) {
-        Cache cache = CacheState.holder(scope.state(), row).model();
+        Resource<Cache> holder = CacheState.holder(scope.state(), row);
+        Cache cache = holder.model();
         var settings = cache.settings().toBuilder()
                 .transitEncryptionMode(cache.settings().transitEncryptionEnabled() ? "required" : null)
+                .snapshotWindow(cache.snapshotWindow())
                 .build();
         ServerView server = CacheState.server(scope.state(), row);
-        Endpoint endpoint =
-                Endpoint.builder().address(cache.host()).port(settings.port()).build();
-        String zone = Stream.concat(
-                        settings.preferredCacheClusterAZs().stream(),
-                        server.spec().network().subnets().stream().map(id -> SubnetGroupApi.zoneOf(scope.state(), id)))
-                .findFirst()
-                .orElse("");
+        List<NodeGroupMember> members = members(server, holder);
         Instant created = Instant.ofEpochMilli(row.createdAtMillis());
-        String cluster = CacheState.clusterName(row);
-        String status =
-                server.status().replace("rebooting", CacheState.isGroup(row) ? "modifying" : "rebooting cluster nodes");
+        String status = server.status()
+                .replace("rebooting", CacheState.isGroup(row) ? "modifying" : "rebooting cluster nodes")
+                .replace(
+                        "failed",
+                        !server.isRestoring()
+                                ? "failed"
+                                : CacheState.isGroup(row) ? "create-failed" : "restore-failed");
         if (CacheState.isGroup(row)) {
-            return group(
-                    scope,
-                    row,
-                    settings,
-                    status,
-                    NodeGroupMember.builder()
-                            .readEndpoint(endpoint)
-                            .preferredAvailabilityZone(zone)
-                            .cacheClusterId(cluster)
-                            .cacheNodeId(CacheState.NODE_ID)
-                            .currentRole("primary")
-                            .build());
+            return group(scope, row, settings, status, members);
         }
+        String cluster = RowIds.name(row);
+        NodeGroupMember member = members.stream()
+                .filter(each -> each.cacheClusterId().equals(cluster))
+                .findAny()
+                .orElse(members.getFirst());
+        String zone = member.preferredAvailabilityZone();
         String applied = server.server().status().pendingRestart() ? "pending-reboot" : "in-sync";
         return ModelCopy.into(CacheCluster.builder(), settings)
                 .cacheClusterId(cluster)
@@ -78,11 +74,39 @@ final class CacheViews {
                         .cacheNodeId(CacheState.NODE_ID)
                         .cacheNodeStatus(status)
                         .cacheNodeCreateTime(created)
-                        .endpoint(endpoint)
+                        .endpoint(member.readEndpoint())
                         .customerAvailabilityZone(zone)
                         .parameterGroupStatus(applied)
                         .build())
                 .build();
+    }
+
+    /** The endpoint of a member is that of its current role. */
+    private static List<NodeGroupMember> members(ServerView server, Resource<Cache> row) {
+        Cache cache = row.model();
+        int primary = CacheState.primaryNode(server.state(), cache);
+        List<String> zones = cache.settings().preferredCacheClusterAZs().isEmpty()
+                ? server.spec().network().subnets().stream()
+                        .map(id -> SubnetGroupApi.zoneOf(server.state(), id))
+                        .toList()
+                : cache.settings().preferredCacheClusterAZs();
+        return cache.nodeNumbers().stream()
+                .map(node -> NodeGroupMember.builder()
+                        .readEndpoint(endpoint(cache, node == primary ? cache.host() : cache.readerHost()))
+                        .preferredAvailabilityZone(zones.isEmpty() ? "" : zones.get((node - 1) % zones.size()))
+                        .cacheClusterId(CacheState.clusterName(row, node))
+                        .cacheNodeId(CacheState.NODE_ID)
+                        .currentRole(node == primary ? "primary" : "replica")
+                        .build())
+                .toList();
+    }
+
+    private static Endpoint endpoint(Cache cache, String host) {
+        return Endpoint.builder().address(host).port(cache.settings().port()).build();
+    }
+
+    private static String switchStatus(@Nullable Boolean enabled) {
+        return Boolean.TRUE.equals(enabled) ? "enabled" : "disabled";
     }
 
     private static ReplicationGroup group(
@@ -90,17 +114,20 @@ final class CacheViews {
             Resource<Cache> row,
             CreateReplicationGroupRequest settings,
             String status,
-            NodeGroupMember member) {
-        Endpoint endpoint = member.readEndpoint();
+            List<NodeGroupMember> members) {
+        Cache cache = row.model();
         return ModelCopy.into(ReplicationGroup.builder(), settings)
                 .replicationGroupId(RowIds.name(row))
                 .arn(CacheResources.GROUPS.resource().arn(scope, row))
                 .description(settings.replicationGroupDescription())
                 .status(status)
                 .replicationGroupCreateTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                .memberClusters(member.cacheClusterId())
-                .automaticFailover("disabled")
-                .multiAZ("disabled")
+                .memberClusters(
+                        members.stream().map(NodeGroupMember::cacheClusterId).toList())
+                .automaticFailover(switchStatus(settings.automaticFailoverEnabled()))
+                .multiAZ(switchStatus(settings.multiAZEnabled()))
+                .snapshottingClusterId(
+                        settings.snapshotRetentionLimit() > 0 ? CacheState.primaryName(scope.state(), row) : null)
                 .clusterEnabled(false)
                 .clusterMode("disabled")
                 .dataTiering("disabled")
@@ -109,9 +136,9 @@ final class CacheViews {
                 .nodeGroups(NodeGroup.builder()
                         .nodeGroupId(CacheState.NODE_ID)
                         .status(status)
-                        .primaryEndpoint(endpoint)
-                        .readerEndpoint(endpoint)
-                        .nodeGroupMembers(member)
+                        .primaryEndpoint(endpoint(cache, cache.host()))
+                        .readerEndpoint(endpoint(cache, cache.readerHost()))
+                        .nodeGroupMembers(members)
                         .build())
                 .build();
     }

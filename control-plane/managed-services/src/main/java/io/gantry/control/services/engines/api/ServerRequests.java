@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and completes what requests say about a server. */
@@ -122,27 +123,33 @@ public final class ServerRequests {
 
     /** Rejects what the installation's workers cannot run. Without any, a server waits for the first. */
     public static void requireWorkers(RequestContext context, int copies, boolean isPublic) {
-        List<Worker> all = ClusterState.of(context.scope().root())
-                .everywhere()
-                .flatMap(region -> region.workers().values())
-                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                .toList();
-        if (all.isEmpty()) {
+        if (workers(context).findAny().isEmpty()) {
             return;
         }
-        long able = all.stream()
-                .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES)
-                        && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE)))
-                .map(Worker::id)
-                .distinct()
-                .count();
         RowKind.COMBINATION.unless(
-                able >= copies,
+                ableWorkers(context) >= copies,
                 (copies > 1 ? "MultiAZ needs two workers" : "This needs a worker")
                         + " with EBS volumes and enforced awsvpc, which need root and a container engine.");
         RowKind.COMBINATION.unless(
                 !isPublic || !BalancerAddresses.ranges(context.state()).isEmpty(),
                 "PubliclyAccessible needs a worker with a balancer-range. Set it to false.");
+    }
+
+    /** The number of workers that can run a server. */
+    public static long ableWorkers(RequestContext context) {
+        return workers(context)
+                .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES)
+                        && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE)))
+                .map(Worker::id)
+                .distinct()
+                .count();
+    }
+
+    private static Stream<Worker> workers(RequestContext context) {
+        return ClusterState.of(context.scope().root())
+                .everywhere()
+                .flatMap(region -> region.workers().values())
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE);
     }
 
     /** Adds condition keys, each from a member of the request. */

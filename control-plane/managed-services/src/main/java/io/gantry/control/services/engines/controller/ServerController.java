@@ -11,6 +11,8 @@ import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Observation;
+import io.gantry.control.services.engines.core.Report;
+import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerOwner;
 import io.gantry.control.services.engines.core.ServerSpec;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -154,21 +157,34 @@ public final class ServerController implements RegionLoop.Step {
                 || millis() - progress.seenAtMillis >= (server.roles().standby() == 0 ? STEADY_MILLIS : STANDBY_MILLIS);
     }
 
+    /** The reports of all members. */
+    private CompletableFuture<Map<Integer, Report>> probe(RegionLoop.Scope scope, ServerView view, Observation last) {
+        Roles roles = view.server().roles();
+        var reports = new ConcurrentHashMap<Integer, Report>();
+        return CompletableFuture.allOf(roles.members().stream()
+                        .map(member -> prober.probe(scope.region(), view, view.member(member), last.of(roles, member))
+                                .thenAccept(report -> reports.put(member, report)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> Map.copyOf(reports));
+    }
+
     private CompletableFuture<?> supervise(RegionLoop.Scope scope, ServerView view, Progress progress) {
         long begun = millis();
+        Roles roles = view.server().roles();
         boolean runs = view.spec().intent().goal() == Intent.Goal.RUNNING;
         Observation last = runs && progress.epoch == view.server().roles().epoch() ? progress.seen : Observation.NONE;
         progress.epoch = view.server().roles().epoch();
         CompletableFuture<Observation> round = runs
-                ? prober.probe(scope.region(), view, view.primary(), last.primary())
-                        .thenCombine(
-                                prober.probe(scope.region(), view, view.standby(), last.standby()),
-                                (primary, standby) ->
-                                        last.next(primary, standby, millis() - begun, begun - progress.seenAtMillis))
+                ? probe(scope, view, last)
+                        .thenApply(reports -> last.next(
+                                        reports.getOrDefault(roles.primary(), Report.NONE),
+                                        reports.getOrDefault(roles.standby(), Report.NONE),
+                                        millis() - begun,
+                                        begun - progress.seenAtMillis)
+                                .with(reports))
                 : CompletableFuture.completedFuture(last);
         return round.thenCompose(seen -> {
-                    ServerMetrics.record(
-                            scope, view.spec(), last.primary(), seen.primary(), millis() - progress.seenAtMillis);
+                    ServerMetrics.record(scope, view, last, seen, millis() - progress.seenAtMillis);
                     progress.seen = seen;
                     progress.seenAtMillis = millis();
                     Command next = Supervision.next(

@@ -3,23 +3,48 @@ package io.gantry.control.services.engines.controller;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.aws.metric.Statistics;
-import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.Observation;
 import io.gantry.control.services.engines.core.Report;
+import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.core.ServerView;
+import java.util.List;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
-/** Records the CloudWatch metrics of a server from two reports of its primary. */
+/** Records the CloudWatch metrics of a server from two reports of its primary, or of each node of a cache. */
 final class ServerMetrics {
     private ServerMetrics() {}
 
-    static void record(RegionLoop.Scope scope, ServerSpec spec, Report before, Report now, long elapsedMillis) {
-        boolean cache = spec.version().engine() == Engine.VALKEY;
+    static void record(
+            RegionLoop.Scope scope, ServerView view, Observation before, Observation now, long elapsedMillis) {
+        ServerSpec spec = view.spec();
+        Roles roles = view.server().roles();
+        for (int member : spec.nodes() == null ? List.of(roles.primary()) : roles.members()) {
+            // The spec has the dimensions of node 1.
+            String suffix = "-%03d".formatted(spec.nodes() == null ? 1 : roles.nodeOf(member));
+            List<List<String>> dimensions = spec.dimensions().stream()
+                    .map(each -> each.stream()
+                            .map(text -> text.replaceFirst("-001$", suffix))
+                            .toList())
+                    .toList();
+            record(scope, spec, dimensions, before.of(roles, member), now.of(roles, member), elapsedMillis);
+        }
+    }
+
+    private static void record(
+            RegionLoop.Scope scope,
+            ServerSpec spec,
+            List<List<String>> dimensions,
+            Report before,
+            Report now,
+            long elapsedMillis) {
+        boolean cache = spec.isCache();
         var recorder = new MetricRecorder(
                 scope.node().metrics(),
                 scope.region(),
                 cache ? "AWS/ElastiCache" : "AWS/RDS",
                 scope.node().clock().nowMillis(),
-                spec.dimensions());
+                dimensions);
         long memory = (long) spec.size().memoryMib() << 20;
         record(recorder, cache ? "CurrConnections" : "DatabaseConnections", StandardUnit.COUNT, (double)
                 now.number("connections"));

@@ -1,11 +1,11 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.control.services.engines.core.Roles.Replication;
-import java.util.Collections;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +92,10 @@ public final class Failover {
     }
 
     private static String highestStamp(Observation seen) {
-        return Collections.max(
-                List.of(seen.primary().text("accepted"), seen.standby().text("accepted")));
+        return Stream.concat(Stream.of(seen.primary(), seen.standby()), seen.members().values().stream())
+                .map(report -> report.text("accepted"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /**
@@ -115,7 +117,8 @@ public final class Failover {
                 primary,
                 primary == old.primary() ? old.standby() : old.primary(),
                 old.lastMember(),
-                Replication.ASYNCHRONOUS);
+                Replication.ASYNCHRONOUS,
+                old.nodes());
         return new Server(roles, Long.parseLong(stamp.group(2)), "", true, server.failovers(), server.status());
     }
 }

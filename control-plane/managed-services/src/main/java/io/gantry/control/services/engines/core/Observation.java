@@ -1,5 +1,6 @@
 package io.gantry.control.services.engines.core;
 
+import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -7,11 +8,29 @@ import java.util.function.LongUnaryOperator;
  *
  * @param downMillis for how long the primary has not been ready
  * @param unreplicatedMillis for how long the ready primary has had no standby that streams
+ * @param members the reports by member, which include the further replicas of a cache
  */
-public record Observation(Report primary, Report standby, long downMillis, long unreplicatedMillis) {
+public record Observation(
+        Report primary, Report standby, long downMillis, long unreplicatedMillis, Map<Integer, Report> members) {
     public static final Observation NONE = new Observation(Report.NONE, Report.NONE, 0, 0);
 
     private static final long MIN_FREE_BYTES = 32L << 20;
+
+    public Observation(Report primary, Report standby, long downMillis, long unreplicatedMillis) {
+        this(primary, standby, downMillis, unreplicatedMillis, Map.of());
+    }
+
+    public Observation with(Map<Integer, Report> ofMembers) {
+        return new Observation(primary, standby, downMillis, unreplicatedMillis, ofMembers);
+    }
+
+    /** The report of a member. */
+    public Report of(Roles roles, int member) {
+        if (member == roles.primary()) {
+            return primary;
+        }
+        return member == roles.standby() ? standby : members.getOrDefault(member, Report.NONE);
+    }
 
     /**
      * Adds a round. A condition counts from the start of the first round that found it.
@@ -26,7 +45,9 @@ public record Observation(Report primary, Report standby, long downMillis, long 
                 ofPrimary,
                 ofStandby,
                 ready ? 0 : longer.applyAsLong(downMillis),
-                ready && !ofPrimary.is("streaming") ? longer.applyAsLong(unreplicatedMillis) : 0);
+                ready && !ofPrimary.is("streaming") && !ofStandby.is("receiving")
+                        ? longer.applyAsLong(unreplicatedMillis)
+                        : 0);
     }
 
     public boolean isFull() {

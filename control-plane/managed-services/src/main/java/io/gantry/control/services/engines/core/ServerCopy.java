@@ -71,7 +71,7 @@ public record ServerCopy(State state, String serverId, int number) {
     }
 
     /** Whether its data is in Ceph, and so outlives its worker. */
-    private boolean isShared() {
+    boolean isShared() {
         EbsVolume volume = volume();
         return volume != null && volume.data().shared() != null;
     }

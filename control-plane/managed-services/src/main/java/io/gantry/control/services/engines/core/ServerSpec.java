@@ -7,6 +7,7 @@ import io.gantry.control.services.ec2.core.InstanceTypes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param logGroup where its output goes; null for none
  * @param dimensions those of its metrics
  * @param ownerTags the tags of the resource that users see
+ * @param nodes those of a cache; null for a database, and for a cache that has only the node 1
  */
 public record ServerSpec(
         String id,
@@ -31,8 +33,51 @@ public record ServerSpec(
         Recovery recovery,
         @Nullable String logGroup,
         List<List<String>> dimensions,
-        Map<String, String> ownerTags) {
+        Map<String, String> ownerTags,
+        @Nullable Nodes nodes) {
     private static final int BURSTABLE_UNITS_PER_VCPU = 128;
+
+    public ServerSpec(
+            String id,
+            String owner,
+            Engine.Version version,
+            Intent intent,
+            Resources size,
+            Storage storage,
+            Network network,
+            Access access,
+            SortedMap<String, String> parameters,
+            Recovery recovery,
+            @Nullable String logGroup,
+            List<List<String>> dimensions,
+            Map<String, String> ownerTags) {
+        this(
+                id,
+                owner,
+                version,
+                intent,
+                size,
+                storage,
+                network,
+                access,
+                parameters,
+                recovery,
+                logGroup,
+                dimensions,
+                ownerTags,
+                null);
+    }
+
+    /**
+     * The nodes of a cache. One is the primary, and the others replicate it asynchronously.
+     *
+     * @param numbers ascending, from 1
+     * @param automaticFailover whether a silent primary is replaced before its worker counts as lost
+     * @param separate whether the standby must be on another worker than the primary
+     */
+    public record Nodes(List<Integer> numbers, boolean automaticFailover, boolean separate) {
+        public static final Nodes SINGLE = new Nodes(List.of(1), false, false);
+    }
 
     /** Its volumes. A snapshot fills the first one, and the engine then replays its log up to a target, if any. */
     public record Storage(
@@ -110,6 +155,10 @@ public record ServerSpec(
                 : type.size();
     }
 
+    public boolean isCache() {
+        return version.engine() == Engine.VALKEY;
+    }
+
     /** Those of the owner's tags that apply to its volumes. */
     public Map<String, String> volumeTags() {
         String storage = ownerTags.get(VolumeStorage.TAG);
@@ -129,7 +178,7 @@ public record ServerSpec(
                 access,
                 parameters,
                 recovery,
-                String.valueOf(logGroup));
+                logGroup + Objects.toString(nodes, ""));
     }
 
     public static String digest(Object... values) {

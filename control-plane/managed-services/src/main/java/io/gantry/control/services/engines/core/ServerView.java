@@ -2,6 +2,7 @@ package io.gantry.control.services.engines.core;
 
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.elb.core.BalancerNodes;
@@ -54,9 +55,21 @@ public record ServerView(State state, ServerSpec spec) {
                 && (spec.intent().goal() != Intent.Goal.STOPPED || isStopped());
     }
 
+    /** Whether it comes from a snapshot, and has not yet been available. */
+    public boolean isRestoring() {
+        return spec.storage().snapshotId() != null
+                && server().status().applied().isEmpty();
+    }
+
+    /** Whether a snapshot of the primary's volume has begun and not ended. */
+    public boolean isSnapshotPending() {
+        return EbsState.snapshotsOf(state, primary().volumeId())
+                .anyMatch(row -> row.model().pending());
+    }
+
     /** Whether no member has a task, or can get one. */
     public boolean isStopped() {
-        return Stream.of(primary(), standby()).allMatch(member -> {
+        return server().roles().members().stream().map(this::member).allMatch(member -> {
             var service = member.service();
             return member.task() == null && (service == null || service.desiredCount() == 0);
         });

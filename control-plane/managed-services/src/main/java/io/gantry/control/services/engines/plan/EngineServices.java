@@ -3,6 +3,7 @@ package io.gantry.control.services.engines.plan;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
@@ -46,9 +47,12 @@ final class EngineServices {
         }
         Worker host = view.primary().worker();
         Task task = member.task();
-        if (host != null && member.number() != view.server().roles().primary()) {
+        Roles roles = view.server().roles();
+        ServerSpec.Nodes nodes = view.spec().nodes();
+        if (host != null && member.number() == roles.standby() && (nodes == null || nodes.separate())) {
             all.add("ec2InstanceId != " + host.instanceId());
         } else if (host != null
+                && member.number() == roles.primary()
                 && view.spec().recovery() == ServerSpec.Recovery.STANDBY
                 && task != null
                 && task.wanted()) {

@@ -9,7 +9,6 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerCopy;
@@ -54,9 +53,10 @@ public record ServerDrains(List<ServerOwner> owners) {
     /** What users call a member of a server, such as {@code the standby of database shop}. */
     public static String nameOf(ServerView view, ServiceKey member) {
         String owner = view.spec().owner();
-        String name = (view.spec().version().engine() == Engine.VALKEY ? "cache " : "database ")
-                + owner.substring(owner.lastIndexOf(':') + 1);
-        return view.primary().key().equals(member) ? name : "the standby of " + name;
+        String name = (view.spec().isCache() ? "cache " : "database ") + owner.substring(owner.lastIndexOf(':') + 1);
+        return view.primary().key().equals(member)
+                ? name
+                : (view.spec().isCache() ? "a replica of " : "the standby of ") + name;
     }
 
     /** What a running primary with a standby waits for, as a sentence without its subject; null for other members. */

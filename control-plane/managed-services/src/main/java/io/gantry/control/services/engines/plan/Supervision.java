@@ -6,6 +6,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.CacheFailover;
 import io.gantry.control.services.engines.core.Failover;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Observation;
@@ -15,8 +16,10 @@ import io.gantry.control.services.engines.core.Roles.Replication;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +57,9 @@ public final class Supervision {
                     next.status());
         }
         next = next.with(
-                goal == Intent.Goal.RUNNING ? running(view, next, seen, complaint) : stopping(view, complaint));
+                goal == Intent.Goal.RUNNING
+                        ? running(view, next, seen, complaint, nowMillis)
+                        : stopping(view, complaint));
         if (next.equals(old)) {
             return null;
         }
@@ -63,10 +68,12 @@ public final class Supervision {
                         ? Resource.of(view.spec().id(), next)
                                 .withReferences(List.of(view.spec().owner()))
                         : row.withModel(next));
-        int member = next.roles().lastMember();
-        return row != null && member == old.roles().lastMember()
-                ? put
-                : Command.Atomic.of(List.of(put, createVolume(view, member)));
+        var commands = new ArrayList<>(List.of(put));
+        IntStream.rangeClosed(
+                        row == null ? 1 : old.roles().lastMember() + 1,
+                        next.roles().lastMember())
+                .forEach(member -> commands.add(createVolume(view, member)));
+        return commands.size() == 1 ? put : Command.Atomic.of(commands);
     }
 
     private static Server decide(ServerView view, Observation seen, long nowMillis) {
@@ -86,14 +93,8 @@ public final class Supervision {
         if (adopted != null) {
             return adopted;
         }
-        if (spec.recovery() == ServerSpec.Recovery.START_EMPTY && view.primary().isLost(nowMillis)) {
-            return new Server(
-                    roles.withStandby(roles.lastMember() + 1).promoted().withStandby(0),
-                    server.revision(),
-                    "",
-                    false,
-                    0,
-                    server.status());
+        if (spec.isCache()) {
+            return decideForCache(view, seen, nowMillis);
         }
         Worker standbyHost = view.standby().worker();
         boolean forced = spec.intent().failovers() > server.failovers();
@@ -128,6 +129,27 @@ public final class Supervision {
                 server.status());
     }
 
+    private static Server decideForCache(ServerView view, Observation seen, long nowMillis) {
+        Server server = view.server();
+        int failovers = view.spec().intent().failovers();
+        boolean forced = failovers > server.failovers();
+        Roles next = new CacheFailover(view, seen, nowMillis).next(forced || ServerDrains.wantsHandover(view));
+        boolean inSync = next.replication() == Replication.IN_SYNC;
+        boolean startsEmpty = next.primary() > server.roles().lastMember();
+        Server.Status old = server.status();
+        return new Server(
+                next,
+                server.revision(),
+                server.told(),
+                !startsEmpty
+                        && (server.initialized()
+                                || !seen.primary().text("configured").isEmpty()),
+                inSync ? server.failovers() : failovers,
+                // A forced failover ends once the former primary has rejoined.
+                new Server.Status(
+                        old.applied(), old.fault(), old.message(), old.pendingRestart(), old.hadStandby() && !forced));
+    }
+
     private static Server.Status stopping(ServerView view, @Nullable String complaint) {
         Server.Status old = view.server().status();
         boolean stopped = view.spec().intent().goal() == Intent.Goal.STOPPED && view.isStopped();
@@ -140,7 +162,10 @@ public final class Supervision {
         return new Server.Status(stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby());
     }
 
-    private static Server.Status running(ServerView view, Server server, Observation seen, @Nullable String complaint) {
+    private static Server.Status running(
+            ServerView view, Server server, Observation seen, @Nullable String complaint, long nowMillis) {
+        CacheFailover cache =
+                view.spec().isCache() && view.row() != null ? new CacheFailover(view, seen, nowMillis) : null;
         Server.Status old = server.status();
         Report primary = seen.primary();
         boolean wantsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
@@ -150,6 +175,7 @@ public final class Supervision {
         String applied = current
                         && hadStandby == wantsStandby
                         && server.failovers() == view.spec().intent().failovers()
+                        && (cache == null || cache.isComplete())
                         && Provisioning.isComplete(view)
                 ? view.spec().fingerprint()
                 : old.applied();
@@ -158,10 +184,13 @@ public final class Supervision {
         if (server.roles().replication() == Replication.UNVERIFIED) {
             fault = primary.is("ready") ? null : "rebooting";
             message = "The control plane was restored, and waits for both members. Deregister a worker that is gone.";
+        } else if (cache != null && cache.hasRestoreFailed()) {
+            fault = "failed";
+            message = cache.obstacle();
         } else if (seen.isFull()) {
             fault = "storage-full";
             message = "The volume is full. Allocate more storage.";
-        } else if (!primary.text("failure").isEmpty()) {
+        } else if (!primary.text("failure").isEmpty() && !primary.is("empty")) {
             fault = "failed";
             message = primary.text("failure");
         } else if (current && !primary.text("rejection").isEmpty()) {
@@ -172,13 +201,19 @@ public final class Supervision {
             boolean down = task == null || old.fault() != null || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
             fault = down && view.isApplied() ? "rebooting" : null;
             message = Stream.of(
-                            complaint, primary.text("problem"), view.primary().obstacle())
+                            complaint,
+                            cache == null ? null : cache.obstacle(),
+                            primary.text("problem"),
+                            view.primary().obstacle())
                     .filter(text -> text != null && !text.isEmpty())
                     .findFirst()
                     .orElse(null);
         }
         if (message == null) {
             message = view.primary().problem();
+        }
+        if (message == null && cache != null) {
+            message = cache.obstacle();
         }
         if (message == null && wantsStandby && !inSync && server.initialized()) {
             message = ("The standby is not in sync, so there can be no failover. "

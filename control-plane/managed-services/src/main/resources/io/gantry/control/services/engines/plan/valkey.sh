@@ -1,8 +1,30 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with supervisor.sh.
 stop_signal=TERM
+declare -A info
 
 call() {
     REDISCLI_AUTH=$admin_password timeout 10 valkey-cli -e -s "$run/socket" --user gantry "$@"
+}
+
+# call_member ADDRESS COMMAND...
+call_member() {
+    local options=()
+    if [ "$tls" = required ]; then options=(--tls --cacert "$run/authority.crt"); fi
+    REDISCLI_AUTH=$admin_password timeout 2 valkey-cli -e "${options[@]}" -h "$1" -p "$port" --user gantry "${@:2}"
+}
+
+# Fills the array info, and counts the keys of all databases in it.
+read_info() {
+    local text name value
+    text=$(call info clients memory persistence replication keyspace) || return
+    info=([keys]=0)
+    while IFS=$':\r' read -r name value; do
+        if [[ $name =~ ^db[0-9]+$ && $value =~ ^keys=([0-9]+) ]]; then
+            info[keys]=$((info[keys] + BASH_REMATCH[1]))
+        elif [ -n "$value" ]; then
+            info[$name]=${value%$'\r'}
+        fi
+    done <<<"$text"
 }
 
 settings() {
@@ -50,18 +72,28 @@ dir /data/db
 appendonly yes
 save ""
 protected-mode no
-bind 0.0.0.0
 unixsocket $run/socket
 aclfile $run/users.acl
+primaryuser gantry
+primaryauth "$admin_password"
+repl-diskless-sync-delay 0
 END
+    # Nothing may connect until take_role has checked the data.
+    if [ "$has_standby" = true ]; then echo 'bind 127.0.0.1'; else echo 'bind 0.0.0.0'; fi
+    # Nothing listens on port 1, so a replica whose primary has no address keeps its data.
+    if [ "$role" = standby ]; then echo "replicaof ${primary_address:-127.0.0.1} $((${#primary_address} > 0 ? port : 1))"; fi
     if [ "$tls" = required ]; then
-        printf '%s\n' 'port 0' "tls-port $port" 'tls-auth-clients no' "tls-cert-file $run/server.crt" "tls-key-file $run/server.key"
+        printf '%s\n' 'port 0' "tls-port $port" 'tls-auth-clients no' "tls-cert-file $run/server.crt" "tls-key-file $run/server.key" \
+            "tls-ca-cert-file $run/authority.crt" 'tls-replication yes'
     else
         echo "port $port"
     fi
 }
 
 launch() {
+    touch "$run/closed"
+    if [ "$role" = standby ]; then mkdir -p /data/db; fi
+    if [ -d /data/db ] || [ "$initialize" = true ]; then rm -f "$run/empty"; else touch "$run/empty"; fi
     require_data true
     exec valkey-server "$run/engine.conf"
 }
@@ -71,10 +103,39 @@ answers() {
     call ping || [ $? != 124 ]
 }
 
+# A former primary that answers stops its writes, and hands over once this member has them all.
+take_over() {
+    local deadline=$((SECONDS + 5))
+    if [ "${info[master_link_status]}" = up ] &&
+        call_member "${info[master_host]}" failover to "$primary_address" "$port" timeout 3000; then
+        while ((SECONDS < deadline)) && read_info && [ "${info[master_link_status]}" = up ]; do sleep 0.1; done
+    fi
+    call replicaof no one
+}
+
+# Replicas would copy a primary that has restarted without keys. It stays closed until there is a new epoch.
+take_role() {
+    local served=/data/served.$GANTRY_SERVER epoch=${stamp%%-*}
+    read_info || return
+    if [ "$role" = standby ]; then
+        if [ -n "$primary_address" ]; then call replicaof "$primary_address" "$port" || return; fi
+    elif [ "${info[role]}" != master ]; then
+        take_over || return
+    elif [[ $has_standby = true && -f $run/closed && ${info[keys]} = 0 && $(content "$served") = "$epoch" ]]; then
+        touch "$run/empty"
+        return 1
+    fi
+    if [[ $role/$has_standby = primary/true && $(content "$served") != "$epoch" ]]; then
+        echo "$epoch" | store "$served" || return
+    fi
+    call config set bind 0.0.0.0 && rm -f "$run/closed" "$run/empty"
+}
+
 configure() {
     local line
     [ "$(call ping 2>/dev/null)" = PONG ] && call acl load >/dev/null || return
     if [ "$tls" = required ]; then call config set tls-cert-file "$run/server.crt" >/dev/null || return; fi
+    take_role >/dev/null || return
     rm -f "$run/pending"
     while read -r line; do
         if [ -n "$line" ] && [ "$(call config get "${line%%=*}" | tail -n 1)" != "${line#*=}" ]; then
@@ -83,14 +144,22 @@ configure() {
     done <<<"$(settings "$(content /data/parameters)")"
 }
 
+# A replica is following once it has copied a primary since its start, and receiving while it is connected.
+report_replica() {
+    echo "offset=${info[slave_repl_offset]}"
+    if [ "${info[master_link_down_since_seconds]}" != -1 ]; then echo following=true; fi
+    if [ "${info[master_link_status]}/${info[master_host]}" = "up/$primary_address" ]; then echo receiving=true; fi
+    if [ -n "$primary_address" ] && [ "$(call_member "$primary_address" ping)" = PONG ]; then echo reaches_primary=true; fi
+}
+
 report() {
-    local name value
     if [ -f "$run/pending" ]; then echo pending_restart=true; fi
-    call info clients memory persistence | while IFS=$':\r' read -r name value; do
-        case $name:$value in
-            loading:0) echo ready=true ;;
-            connected_clients:*) echo "connections=$((value - 1))" ;;
-            used_memory:*) echo "used_bytes=$value" ;;
-        esac
-    done
+    if [ -f "$run/empty" ] && [ "$role" = primary ]; then echo empty=true; fi
+    read_info || return
+    echo "connections=$((info[connected_clients] - 1))"
+    echo "used_bytes=${info[used_memory]}"
+    if [ "${info[loading]}" != 0 ] || [ -f "$run/closed" ]; then return; fi
+    echo ready=true
+    echo "keys=${info[keys]}"
+    if [ "$role/${info[role]}" = standby/slave ]; then report_replica; fi
 }

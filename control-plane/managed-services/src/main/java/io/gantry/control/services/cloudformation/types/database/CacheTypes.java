@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types.database;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
@@ -54,7 +55,7 @@ public final class CacheTypes {
                 "PrimaryEndPoint.Port",
                 primary + "Port",
                 "ReaderEndPoint.Address",
-                primary + "Address",
+                "NodeGroups.ReaderEndpoint.Address",
                 "ReaderEndPoint.Port",
                 primary + "Port");
         return cache(calls, attributes).lowerCaseName("ReplicationGroupId", 40).build();
@@ -70,23 +71,65 @@ public final class CacheTypes {
                     calls.updateTags(context);
                     Calls.setAttributes(context, calls.describe(context), attributes);
                 })
-                .stable(context -> Calls.isAvailable(calls.describe(context)));
+                .stable(context -> Calls.isAvailable(calls.describe(context)))
+                .delete(context -> delete(context, calls), calls.notFound());
+    }
+
+    private static void delete(ResourceContext context, Calls calls) {
+        if (!RequestMembers.text(calls.describe(context), "CacheClusterStatus", "Status")
+                .equals("deleting")) {
+            calls.call(
+                    context,
+                    "Delete%s",
+                    context.keepsSnapshot()
+                            ? Properties.EMPTY.with("FinalSnapshotIdentifier", context.generatedName(200) + "-snapshot")
+                            : Properties.EMPTY);
+        }
+    }
+
+    /** Changes the number of nodes, if that goes in the direction of an operation. */
+    private static void resize(ResourceContext context, Calls calls, String operation, int direction) {
+        if (!context.changed("NumCacheClusters") || context.properties().has("ReplicasPerNodeGroup")) {
+            return;
+        }
+        int wanted = context.properties().json().path("NumCacheClusters").asInt(1);
+        if (Integer.compare(
+                        wanted,
+                        RequestMembers.texts(calls.describe(context), "MemberClusters")
+                                .size())
+                == direction) {
+            calls.call(
+                    context,
+                    operation,
+                    Properties.EMPTY.with("NewReplicaCount", wanted - 1).with("ApplyImmediately", true));
+        }
     }
 
     private static void modify(ResourceContext context, Calls calls) {
-        // No operation here takes these after the creation.
-        Map.of("NumCacheClusters", "1", "NumNodeGroups", "1").forEach((name, only) -> {
-            if (!context.properties().text(name, only).equals(only)) {
-                throw new ResourceException("Gantry supports only " + name + "=1.");
-            }
-        });
+        // No operation here takes this after the creation.
+        if (!context.properties().text("NumNodeGroups", "1").equals("1")) {
+            throw new ResourceException("Gantry supports only NumNodeGroups=1.");
+        }
         Calls.rejectChanges(context, "UserGroupIds", "NodeGroupConfiguration");
-        Properties changes = context.changes(Map.of("SecurityGroupIds", List.of(), "TransitEncryptionEnabled", false));
+        Properties changes = context.changes(Map.of(
+                "SecurityGroupIds",
+                List.of(),
+                "TransitEncryptionEnabled",
+                false,
+                "AutomaticFailoverEnabled",
+                false,
+                "MultiAZEnabled",
+                false,
+                "SnapshotRetentionLimit",
+                0));
+        // Automatic failover needs a replica at all times.
+        resize(context, calls, "IncreaseReplicaCount", 1);
         calls.call(
                 context,
                 "Modify%s",
                 context.changed("AuthToken")
                         ? changes.with("AuthTokenUpdateStrategy", changes.has("AuthToken") ? "SET" : "DELETE")
                         : changes);
+        resize(context, calls, "DecreaseReplicaCount", -1);
     }
 }

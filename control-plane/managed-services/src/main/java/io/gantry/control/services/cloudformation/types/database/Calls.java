@@ -61,7 +61,7 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
     /** Whether a status is {@code available} or {@code stopped}; throws for one that does not end by itself. */
     static boolean isAvailable(SdkPojo described) {
         String status = RequestMembers.text(described, "DBInstanceStatus", "CacheClusterStatus", "Status");
-        if (status.matches("failed|incompatible-parameters|deleting")) {
+        if (status.matches("(create-|restore-)?failed|incompatible-parameters|deleting")) {
             throw new ResourceException(
                     ("Its status is " + status + ". " + RequestMembers.text(described, "StatusInfos.Message")).strip());
         }
