@@ -27,6 +27,7 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.elasticache.core.CacheState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,9 @@ record Proposal(
             if (usesExtensions(body, template, bound, skipped)) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
             }
+            if (bound.resources().values().stream().anyMatch(Proposal::keepsCacheSnapshot)) {
+                context.requireLevel(CacheState.LEVEL, StackRequests.INVALID);
+            }
             if (previous != null) {
                 Transforms.validateUpdate(template);
             }
@@ -117,6 +121,12 @@ record Proposal(
                 || template.source().has("Transform")
                 || body.contains("GetStackOutput")
                 || bound.resources().values().stream().anyMatch(Proposal::isExtensionType);
+    }
+
+    private static boolean keepsCacheSnapshot(BoundTemplate.Resource resource) {
+        return resource.type().startsWith("AWS::ElastiCache::")
+                && (resource.deletionPolicy() == BoundTemplate.Policy.SNAPSHOT
+                        || resource.updateReplacePolicy() == BoundTemplate.Policy.SNAPSHOT);
     }
 
     private static boolean isExtensionType(BoundTemplate.Resource resource) {

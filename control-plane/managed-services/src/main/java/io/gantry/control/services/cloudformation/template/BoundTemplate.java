@@ -226,7 +226,7 @@ public final class BoundTemplate {
         JsonNode value =
                 evaluator.evaluateUnder(resource.condition(), resource.json().path(name), place);
         return switch (value.isMissingNode() ? null : Values.text(value, place)) {
-            case null -> hasSnapshots(resource.type()) ? Policy.SNAPSHOT : Policy.DELETE;
+            case null -> keepsSnapshotByDefault(resource.type()) ? Policy.SNAPSHOT : Policy.DELETE;
             case "Delete" -> Policy.DELETE;
             case "Retain" -> Policy.RETAIN;
             case "Snapshot" -> Policy.SNAPSHOT;
@@ -284,8 +284,12 @@ public final class BoundTemplate {
         }
     }
 
-    /** Whether a type takes the policy Snapshot, which is then its default. */
+    /** Whether a type takes the policy Snapshot. */
     public static boolean hasSnapshots(String type) {
+        return keepsSnapshotByDefault(type) || type.matches("AWS::ElastiCache::(CacheCluster|ReplicationGroup)");
+    }
+
+    private static boolean keepsSnapshotByDefault(String type) {
         return type.matches("AWS::RDS::DB(Instance|Cluster)");
     }
 }

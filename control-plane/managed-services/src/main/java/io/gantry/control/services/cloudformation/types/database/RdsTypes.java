@@ -5,7 +5,6 @@ import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
-import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.rds.core.RdsState;
 import java.util.List;
 import java.util.Map;
@@ -234,7 +233,7 @@ public final class RdsTypes {
     /** Adds to the secret what a client needs to connect. */
     private static void attach(ResourceContext context) {
         String type = context.properties().required("TargetType");
-        if (!BoundTemplate.hasSnapshots(type)) {
+        if (!type.matches("AWS::RDS::DB(Instance|Cluster)")) {
             throw new ResourceException("TargetType must be AWS::RDS::DBInstance or AWS::RDS::DBCluster.");
         }
         Calls calls = type.endsWith("Cluster") ? CLUSTER : INSTANCE;
