@@ -67,12 +67,9 @@ final class CacheReplicasIT {
         FAST.value("the first write", () -> call(host, "exists counter"), "1"::equals);
         Instant begun = Instant.now();
         db.sh("aws elasticache test-failover --replication-group-id pair --node-group-id 0001");
-        awaitSettled("pair");
-        System.out.printf(
-                "TestFailover: available after %d ms%n",
-                Duration.between(begun, Instant.now()).toMillis());
-        assertThat(primaryName()).isNotEqualTo(before);
+        FAST.until("the handover", () -> !primaryName().equals(before));
         awaitWrite("TestFailover", begun);
+        awaitSettled("pair");
         List<String> counts = db.sh(
                         "docker exec $1 bash -c 'touch /tmp/stop; until [ -f /tmp/stopped ]; do sleep 0.1; done; grep -xE \"[0-9]+\" /tmp/counts'",
                         client)
