@@ -7,16 +7,21 @@ import { step } from "./steps";
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 
+/** Undefined unless the text is a time with its zone. */
+function seconds(text: string): number | undefined {
+    return (TIME.test(text.trim()) && Date.parse(text.trim()) / 1000) || undefined;
+}
+
 function RestoreForm({ source }: { source: Wire<DBInstance> }) {
     const form = useForm({
         initialValues: { name: `${source.DBInstanceIdentifier}-restored`, time: "" },
         validate: {
             name: isNotEmpty("Name the new instance."),
-            time: (time) => (!time.trim() || TIME.test(time.trim()) ? null : "Write it as 2030-01-31T12:00:00Z."),
+            time: (time) => (!time.trim() || seconds(time) ? null : "Write it as 2030-01-31T12:00:00Z."),
         },
     });
     const name = form.values.name.trim();
-    const time = (form.values.time.trim() || undefined) as Date | undefined;
+    const time = seconds(form.values.time);
     const latest = time ? undefined : true;
     const network = {
         DBSubnetGroupName: source.DBSubnetGroup?.DBSubnetGroupName,
