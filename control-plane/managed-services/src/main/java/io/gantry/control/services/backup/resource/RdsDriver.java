@@ -201,6 +201,6 @@ final class RdsDriver implements ResourceDriver {
 
     private static CompletableFuture<List<Command>> deletion(Scope scope, String name) {
         Resource<DbSnapshot> row = snapshot(scope, name);
-        return completedFuture(row == null ? List.of() : List.of(Backups.deletion(scope.state(), row)));
+        return completedFuture(row == null ? List.of() : List.of(Backups.SNAPSHOTS.deletion(scope.state(), row)));
     }
 }

@@ -96,13 +96,6 @@ public record ServerView(State state, ServerSpec spec) {
                 : intent.activity();
     }
 
-    /** What clients connect to; null until a public server has its address. */
-    public @Nullable String host(boolean hasDomain) {
-        return spec.network().isPublic() && !hasDomain
-                ? publicAddress()
-                : spec.network().names().getFirst();
-    }
-
     /** The names and addresses in its certificate. */
     public List<String> hosts() {
         var hosts = new ArrayList<>(spec.network().names());

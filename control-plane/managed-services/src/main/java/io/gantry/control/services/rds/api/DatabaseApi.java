@@ -140,16 +140,15 @@ record DatabaseApi(
 
     SdkPojo restore(RequestContext context, SdkPojo request) {
         return restore(context, request, () -> {
-            DbSnapshot snapshot = snapshots
+            Resource<DbSnapshot> row = snapshots
                     .resource()
-                    .get(context.scope(), RequestMembers.text(request, "DBSnapshotIdentifier", "SnapshotIdentifier"))
-                    .model();
+                    .get(context.scope(), RequestMembers.text(request, "DBSnapshotIdentifier", "SnapshotIdentifier"));
             snapshots
                     .invalidState()
                     .unless(
-                            snapshot.status(context.state()).equals(ServerView.AVAILABLE),
+                            Backups.SNAPSHOTS.status(context.state(), row).equals(ServerView.AVAILABLE),
                             "The snapshot is not available.");
-            return new Origin(snapshot.source(), snapshot.ebsId(), null);
+            return new Origin(row.model().source(), row.model().ebsId(), null);
         });
     }
 

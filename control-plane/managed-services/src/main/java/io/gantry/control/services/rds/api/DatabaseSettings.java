@@ -14,6 +14,7 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.api.SubnetGroupApi;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.RowIds;
+import io.gantry.control.services.engines.core.ServerSnapshots;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.DatabaseServers;
 import io.gantry.control.services.rds.core.RdsEngine;
@@ -186,7 +187,7 @@ final class DatabaseSettings {
                 settings.backupRetentionPeriod() >= 0 && settings.backupRetentionPeriod() <= MAX_RETENTION_DAYS,
                 "BackupRetentionPeriod must be from 0 to 35.");
         INVALID.unless(
-                (settings.preferredBackupWindow() + '-').matches("(([01][0-9]|2[0-3]):[0-5][0-9]-){2}"),
+                ServerSnapshots.isWindow(settings.preferredBackupWindow()),
                 "PreferredBackupWindow must have the form hh24:mi-hh24:mi.");
     }
 

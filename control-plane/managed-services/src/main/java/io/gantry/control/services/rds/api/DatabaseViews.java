@@ -206,7 +206,7 @@ final class DatabaseViews {
     static Map<String, Object> snapshot(Scope scope, RowKind<DbSnapshot> kind, Resource<DbSnapshot> row) {
         DbSnapshot snapshot = row.model();
         var settings = snapshot.source().settings();
-        String status = snapshot.status(scope.state());
+        String status = Backups.SNAPSHOTS.status(scope.state(), row);
         Map<String, Object> members = kind.identity(scope, row);
         for (String name : List.of(
                 "Engine",

@@ -66,7 +66,7 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
                     ofBackup ? "awsbackup" : "manual",
                     name,
                     context.node().clock().nowMillis());
-            commands.add(Backups.start(server, row));
+            commands.add(Backups.SNAPSHOTS.start(server, row));
             return RequestMembers.tags(request).isEmpty() ? row : row.withTags(Map.of());
         });
         return kind.respond(request, DatabaseViews.snapshot(context.scope(), kind, stored));
@@ -106,7 +106,7 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
         Resource<?> row = ((ResourceCommands.Stored)
                         (earlier != null
                                 ? earlier
-                                : kind.withOwnErrors(() -> context.commit(Backups.deletion(
+                                : kind.withOwnErrors(() -> context.commit(Backups.SNAPSHOTS.deletion(
                                         context.state(), kind.resource().get(context, request))))))
                 .resource();
         Map<String, Object> view = DatabaseViews.snapshot(

@@ -6,27 +6,25 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ebs.core.EbsState;
-import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.RowIds;
-import io.gantry.control.services.engines.core.ServerCopy;
+import io.gantry.control.services.engines.core.ServerSnapshots;
 import io.gantry.control.services.engines.core.ServerView;
 import java.time.Instant;
-import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
 
 /** Starts and deletes DB snapshots, and plans the daily ones. */
 public final class Backups {
+    public static final ServerSnapshots<DbSnapshot> SNAPSHOTS = new ServerSnapshots<>(
+            RdsState.SNAPSHOTS, DbSnapshot::ebsId, snapshot -> snapshot.source().serverId());
+
     private static final long DAY_MILLIS = 86_400_000;
-    private static final long RETRY_MILLIS = 3_600_000;
     private static final long ARCHIVE_WAIT_MILLIS = 300_000;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -73,21 +71,6 @@ public final class Backups {
                 "snap", Check.present(database.data(), name).passwords().admin() + name + nowMillis);
     }
 
-    public static Command start(ServerView server, Resource<DbSnapshot> row) {
-        return new Snapshots.Start(
-                row.model().ebsId(),
-                server.primary().volumeId(),
-                row.id(),
-                ServerCopy.architectureTags(server.primary().architecture()));
-    }
-
-    public static Command deletion(View view, Resource<DbSnapshot> row) {
-        Command own = RdsState.SNAPSHOTS.deletion(row.id());
-        return EbsState.SNAPSHOTS.find(view, row.model().ebsId()) == null
-                ? own
-                : Command.Atomic.of(List.of(new Snapshots.Delete(row.model().ebsId()), own));
-    }
-
     static boolean isExpired(Resource<DbSnapshot> row, Database database, long nowMillis) {
         return row.createdAtMillis() + database.settings().backupRetentionPeriod() * DAY_MILLIS <= nowMillis;
     }
@@ -100,43 +83,40 @@ public final class Backups {
             ServerView server, Resource<Database> source, List<Resource<DbSnapshot>> automated, long nowMillis) {
         State state = server.state();
         var settings = source.model().settings();
-        boolean enabled = settings.backupRetentionPeriod() > 0;
         Archive.Span span = ArchiveState.of(state, source.model().serverId()).last();
-        long latest = automated.stream()
-                .filter(row -> row.model().status(state).equals(ServerView.AVAILABLE))
-                .filter(row -> span == null || isExpired(row, source.model(), nowMillis))
+        int days = settings.backupRetentionPeriod();
+        long periodStart = automated.stream()
+                .filter(row -> span != null && days > 0 && isExpired(row, source.model(), nowMillis))
+                .filter(row -> SNAPSHOTS.status(state, row).equals(ServerView.AVAILABLE))
                 .mapToLong(Resource::createdAtMillis)
                 .max()
                 .orElse(0);
-        long windowStart = nowMillis - Math.floorMod(nowMillis - windowOffsetMillis(settings), DAY_MILLIS);
-        var commands = new ArrayList<Command>();
+        var commands = new ArrayList<>(SNAPSHOTS.prune(
+                state,
+                automated.stream()
+                        .filter(row -> row.createdAtMillis() != periodStart)
+                        .toList(),
+                days,
+                nowMillis));
         // One that precedes the archive would be followed by another at once.
         boolean awaitsArchive = source.model().archives(state)
                 && span == null
                 && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
-        boolean due = areTaken(server, source.model()) && !server.primary().isLost(nowMillis) && !awaitsArchive;
-        for (Resource<DbSnapshot> row : automated) {
-            boolean abandoned =
-                    row.model().status(state).equals("failed") && row.createdAtMillis() + RETRY_MILLIS <= nowMillis;
-            if (!enabled
-                    || abandoned
-                    || (row.createdAtMillis() < latest && isExpired(row, source.model(), nowMillis))) {
-                commands.add(deletion(state, row));
-            }
-            boolean precedesSpan = span != null
-                    && row.createdAtMillis() < span.beganMillis()
-                    && !row.model().status(state).equals("creating");
-            due &= row.createdAtMillis() < windowStart || precedesSpan;
-        }
+        var current = automated.stream()
+                .filter(row -> span == null
+                        || row.createdAtMillis() >= span.beganMillis()
+                        || SNAPSHOTS.status(state, row).equals("creating"))
+                .toList();
+        boolean due = areTaken(server, source.model())
+                && !server.primary().isLost(nowMillis)
+                && !awaitsArchive
+                && SNAPSHOTS.isDue(current, settings.preferredBackupWindow(), nowMillis);
         String name = dailyPrefix(source) + TIME.format(Instant.ofEpochMilli(nowMillis));
         if (due && RdsState.SNAPSHOTS.find(state, id(source.model(), name)) == null) {
             var row = row(source, DbSnapshot.AUTOMATED, name, nowMillis);
-            commands.add(Command.Atomic.of(List.of(start(server, row), new ResourceCommands.PutResource(row))));
+            commands.add(
+                    Command.Atomic.of(List.of(SNAPSHOTS.start(server, row), new ResourceCommands.PutResource(row))));
         }
         return commands;
-    }
-
-    private static long windowOffsetMillis(CreateDbInstanceRequest settings) {
-        return LocalTime.parse(settings.preferredBackupWindow().substring(0, 5)).toSecondOfDay() * 1_000L;
     }
 }

@@ -61,7 +61,7 @@ public final class DatabaseLifecycle implements ServerOwner {
         automated.values().stream()
                 .flatMap(List::stream)
                 .filter(row -> Backups.isExpired(row, row.model().source(), nowMillis))
-                .forEach(row -> commands.add(Backups.deletion(state, row)));
+                .forEach(row -> commands.add(Backups.SNAPSHOTS.deletion(state, row)));
         return commands;
     }
 
@@ -100,7 +100,9 @@ public final class DatabaseLifecycle implements ServerOwner {
                     : List.of();
         }
         if (!deletion.keepsBackups() && !automated.isEmpty()) {
-            return automated.stream().map(each -> Backups.deletion(state, each)).toList();
+            return automated.stream()
+                    .map(each -> Backups.SNAPSHOTS.deletion(state, each))
+                    .toList();
         }
         if (server.row() != null) {
             return List.of();
@@ -125,7 +127,7 @@ public final class DatabaseLifecycle implements ServerOwner {
         Database database = row.model();
         var stored = EbsState.SNAPSHOTS.find(server.state(), old.ebsId());
         if (stored == null) {
-            return server.primary().isLost(nowMillis) ? List.of() : List.of(Backups.start(server, snapshot));
+            return server.primary().isLost(nowMillis) ? List.of() : List.of(Backups.SNAPSHOTS.start(server, snapshot));
         }
         if (stored.model().completed()) {
             return List.of(new PutResource(

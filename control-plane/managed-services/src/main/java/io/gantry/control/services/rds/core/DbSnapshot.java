@@ -1,10 +1,6 @@
 package io.gantry.control.services.rds.core;
 
-import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ebs.core.EbsState;
-import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.RowIds;
-import io.gantry.control.services.engines.core.ServerView;
 
 /**
  * A snapshot of a DB instance or cluster.
@@ -19,13 +15,5 @@ public record DbSnapshot(String type, String sourceName, Database source, String
     /** The id of the row that its source has or had. */
     public String sourceId() {
         return RowIds.of(source.cluster() == null ? RdsState.INSTANCE_TYPE : RdsState.CLUSTER_TYPE, sourceName);
-    }
-
-    public String status(View view) {
-        var stored = EbsState.SNAPSHOTS.find(view, ebsId);
-        if (stored == null) {
-            return EngineState.SERVERS.find(view, source.serverId()) == null ? "failed" : "creating";
-        }
-        return stored.model().pending() ? "creating" : stored.model().completed() ? ServerView.AVAILABLE : "failed";
     }
 }
