@@ -233,7 +233,7 @@ final class DrainTest {
         var old = worker(100, "arm64");
         create(HOME, "shop", "micro", false);
         TestServers.initialize(node);
-        node.submit(Backups.start(
+        node.submit(Backups.SNAPSHOTS.start(
                 server(), Backups.row(RdsState.DATABASES.find(node.log.state(), "rds:db:shop"), "manual", "copy", 1)));
         var other = worker();
         drain(old);

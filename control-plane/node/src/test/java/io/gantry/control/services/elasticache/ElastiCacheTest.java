@@ -14,6 +14,7 @@ import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.plan.Supervision;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class ElastiCacheTest {
     private final ElastiCacheClient caches = node.client(ElastiCacheClient.builder());
     private final EcsClient ecs = node.client(EcsClient.builder());
     private final FakeVolumeWorker.Site site = new FakeVolumeWorker.Site();
+    private final List<FakeVolumeWorker> workers = new ArrayList<>();
     private int ports;
 
     ElastiCacheTest() {
@@ -44,6 +46,7 @@ final class ElastiCacheTest {
         for (int i = 0; i < count; i++) {
             var worker = new FakeVolumeWorker(
                     node, site, 100, "ecs.capability.container-restart-policy", "ecs.capability.container-ordering");
+            workers.add(worker);
             node.submit(new InstanceCommand.PutAttributes(List.of(
                     new InstanceCommand.NamedAttribute(worker.id, VpcNetwork.MODE_ATTRIBUTE, "enforced"),
                     new InstanceCommand.NamedAttribute(
@@ -168,9 +171,41 @@ final class ElastiCacheTest {
     }
 
     @Test
-    void aCacheStartsEmptyOnceNoReplicaAnswersForTenMinutes() {
-        create(2, r -> r.numCacheClusters(2));
+    void aStaleReplicaDoesNotWinWhileTheStandbyMayAnswer() {
+        create(2, r -> r.numCacheClusters(3));
+        round(1, "empty=true", "", CUT_OFF);
+        assertThat(roles()).contains("c-001 primary");
+        assertThat(group().status()).isNotEqualTo("available");
+        round(3, "empty=true", CUT_OFF + " offset=9", CUT_OFF + " offset=1");
+        assertThat(roles()).contains("c-002 primary");
+    }
+
+    @Test
+    void aSnapshotThatHangsDelaysAFailoverOnlyForAsLongAsItMayFreeze() {
+        create(2, r -> r.numCacheClusters(2).automaticFailoverEnabled(true));
+        workers.forEach(worker -> worker.holdsJobs = true);
+        caches.createSnapshot(r -> r.replicationGroupId("c").snapshotName("s"));
+        pass(10);
+        round(60, "", CUT_OFF);
+        assertThat(roles()).contains("c-001 primary");
+        round(91, "", CUT_OFF);
+        assertThat(roles()).contains("c-002 primary");
+    }
+
+    @Test
+    void aCacheStartsEmptyOnlyOnceItsReplicasWorkerIsAwayAndAnotherIsThere() {
+        create(2, r -> r.numCacheClusters(2).automaticFailoverEnabled(true).multiAZEnabled(true));
         round(601, "empty=true", "");
+        assertThat(server().server().roles().primary())
+                .as("while the replica's worker is connected")
+                .isEqualTo(1);
+        workers.forEach(FakeVolumeWorker::disconnect);
+        pass(700);
+        round(700, "empty=true", "");
+        assertThat(server().server().roles().primary()).as("while no worker is").isEqualTo(1);
+
+        addWorkers(1);
+        round(701, "empty=true", "");
         assertThat(server().server().roles().primary()).isEqualTo(3);
         assertThat(server().server().initialized()).isFalse();
     }

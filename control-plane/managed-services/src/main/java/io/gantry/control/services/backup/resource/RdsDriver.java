@@ -114,7 +114,7 @@ final class RdsDriver implements ResourceDriver {
         }
         String arn = arn(scope.region(), snapshot);
         return completedFuture(
-                switch (snapshot.model().status(scope.state())) {
+                switch (Backups.SNAPSHOTS.status(scope.state(), snapshot)) {
                     case "creating" -> Running.creating(arn);
                     case ServerView.AVAILABLE ->
                         new BackedUp(

@@ -1,6 +1,8 @@
 package io.gantry.control.services.engines.core;
 
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * copies whatever its primary has, so a member without data becomes the primary only if no other member has any.
  */
 public final class CacheFailover {
-    /** How long a cache whose primary has no data waits for a silent replica. */
+    /** How long a cache whose primary has no data waits for a replica whose worker is silent. */
     static final long MAX_REPLICA_WAIT_MILLIS = 600_000;
 
     private final ServerView view;
@@ -71,7 +73,7 @@ public final class CacheFailover {
             return "The restored data was lost before the cache became available. Delete the cache, and restore it again.";
         }
         if (isDataLost()) {
-            return "The data of the primary is lost. The cache waits for a replica that has a copy, and starts empty after ten minutes, or once that replica's worker is deregistered.";
+            return "The data of the primary is lost. The cache waits for a replica that has a copy. It starts empty once that replica's worker has been away for ten minutes, or is deregistered.";
         }
         return roles.replicas().stream()
                 .filter(member -> seen.primary().is("ready") && !report(member).is("receiving"))
@@ -102,7 +104,10 @@ public final class CacheFailover {
         return wanted.automaticFailover()
                 && seen.downMillis() >= Failover.MAX_SILENCE_MILLIS
                 && !seen.standby().is("reaches_primary")
-                && !(worker != null && worker.connected() && view.isSnapshotPending());
+                && !(worker != null
+                        && worker.connected()
+                        && view.isSnapshotPending()
+                        && seen.downMillis() <= Failover.MAX_UNFLUSHED_SECONDS * 1_000);
     }
 
     private boolean isDataLost() {
@@ -119,16 +124,13 @@ public final class CacheFailover {
                 .filter(member -> report(member).is("ready"))
                 .max(Comparator.comparing(this::hasData)
                         .thenComparingLong(member -> report(member).number("offset")));
+        if (roles.replication() == Roles.Replication.IN_SYNC && isAwaited(roles.standby())) {
+            return roles;
+        }
         if (best.isPresent() && hasData(best.get())) {
             return roles.promoted(best.get());
         }
-        boolean waits = seen.downMillis() < MAX_REPLICA_WAIT_MILLIS
-                && roles.replicas().stream()
-                        .anyMatch(member -> !report(member).is("ready")
-                                && (view.member(member).worker() != null
-                                        || view.member(member).isShared())
-                                && !view.member(member).isLost(0));
-        if (waits || view.isRestoring()) {
+        if (roles.replicas().stream().anyMatch(this::isAwaited) || view.isRestoring()) {
             return roles;
         }
         if (best.isPresent()) {
@@ -144,6 +146,22 @@ public final class CacheFailover {
                 roles.nodes().stream()
                         .map(each -> each == roles.primary() ? member : each)
                         .toList());
+    }
+
+    /** Whether a replica may still turn out to have data. Giving one up helps only if some worker can run the cache. */
+    private boolean isAwaited(int member) {
+        ServerCopy copy = view.member(member);
+        Worker worker = copy.worker();
+        if (report(member).is("ready") || (worker == null && !copy.isShared()) || copy.isLost(0)) {
+            return false;
+        }
+        return seen.downMillis() < MAX_REPLICA_WAIT_MILLIS
+                || (worker != null && worker.connected())
+                || ClusterState.of(view.state())
+                        .workers()
+                        .values()
+                        .noneMatch(
+                                other -> other.connected() && other.attributes().containsKey(InstanceHosts.VOLUMES));
     }
 
     /** Gives each node a member that is not lost, and chooses the standby among them. */

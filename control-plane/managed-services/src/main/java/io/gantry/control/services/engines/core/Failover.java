@@ -17,7 +17,7 @@ public final class Failover {
     static final long MAX_SILENCE_MILLIS = 6_000;
 
     /** Longer than a snapshot may freeze a volume by default. */
-    private static final long MAX_UNFLUSHED_SECONDS = 90;
+    static final long MAX_UNFLUSHED_SECONDS = 90;
 
     private static final Pattern STAMP = Pattern.compile("([0-9]{9})-([0-9]{15})-([0-9]{1,9})");
 

@@ -198,7 +198,10 @@ public final class Supervision {
             message = primary.text("rejection");
         } else if (!primary.is("ready")) {
             Task task = view.primary().task();
-            boolean down = task == null || old.fault() != null || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
+            boolean down = task == null
+                    || primary.is("empty")
+                    || old.fault() != null
+                    || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
             fault = down && view.isApplied() ? "rebooting" : null;
             message = Stream.of(
                             complaint,

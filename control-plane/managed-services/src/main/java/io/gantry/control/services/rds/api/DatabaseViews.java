@@ -108,8 +108,7 @@ final class DatabaseViews {
         BackupStatus backups = BackupStatus.of(scope.state(), holderRow, nowMillis);
         List<DBInstanceStatusInfo> problems = Stream.concat(
                         Stream.ofNullable(status.message()).map(message -> impaired("gantry", message)),
-                        Stream.ofNullable(backups)
-                                .flatMap(each -> each.messages().stream())
+                        (backups == null ? Stream.<String>empty() : backups.messages().stream())
                                 .map(message -> impaired("backup", message)))
                 .toList();
         List<RestoreWindows.Window> windows = windows(scope, holderRow);

@@ -53,8 +53,8 @@ public record BackupStatus(long snapshotAgeMillis, long lagMillis, long gapAgeMi
         if (last == null && problem != null) {
             messages.add("Its WAL is not archived, so it cannot be restored to a point in time. " + problem);
         } else if (last != null && lag > (problem == null ? MAX_LAG : MAX_LAG_WITH_PROBLEM).toMillis()) {
-            messages.add(("Its WAL is archived only up to %s. %s"
-                            .formatted(Instant.ofEpochMilli(latestMillis(last)), Objects.toString(problem, "")))
+            messages.add("Its WAL is archived only up to %s. %s"
+                    .formatted(Instant.ofEpochMilli(latestMillis(last)), Objects.toString(problem, ""))
                     .strip());
         }
         if (last == null || archive.spans().size() == 1) {
