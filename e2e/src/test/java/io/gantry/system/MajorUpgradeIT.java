@@ -62,7 +62,7 @@ final class MajorUpgradeIT {
 
         db.sh(
                 "docker exec -e \"PGPASSWORD=$2\" $1 bash -c \"$3\" client \"$4\" $5 $6",
-                db.containers("new").getFirst(),
+                db.containers("old").getFirst(),
                 Databases.PASSWORD,
                 CLIENT,
                 script,
