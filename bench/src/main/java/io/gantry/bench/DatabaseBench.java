@@ -113,9 +113,10 @@ final class DatabaseBench implements Callable<Integer> {
             pgbench(scratch, instance, "-i -q -s 10");
             pgbench(scratch, plain, "-i -q -s 10");
             for (var work : List.of(
-                    Map.entry("TPC-B, 1 client", "-c 1"),
-                    Map.entry("TPC-B, 8 clients", "-c 8"),
-                    Map.entry("select only, 8 clients", "-c 8 -S"))) {
+                            Map.entry("TPC-B, 1 client", "-c 1"),
+                            Map.entry("TPC-B, 8 clients", "-c 8"),
+                            Map.entry("select only, 8 clients", "-c 8 -S"))
+                    .subList(0, archive ? 2 : 3)) {
                 var ours = new ArrayList<Double>();
                 var theirs = new ArrayList<Double>();
                 for (int run = 0; run < options.runs(); run++) {
