@@ -20,7 +20,7 @@ final class AuroraIT {
     private static final String TEMPLATE = """
             {"Resources": {
               "Single": {"Type": "AWS::RDS::DBInstance", "DeletionPolicy": "Delete", "Properties": {"DBInstanceIdentifier": "stack-single",
-                "DBInstanceClass": "db.t3.micro", "PubliclyAccessible": false, "SourceDBInstanceIdentifier": "single", "RestoreTime": "%s"}},
+                "DBInstanceClass": "db.t3.micro", "PubliclyAccessible": false, "SourceDBInstanceIdentifier": "single", "RestoreTime": "TIME"}},
               "Cluster": {"Type": "AWS::RDS::DBCluster", "DeletionPolicy": "Delete", "Properties": {"Engine": "aurora-postgresql",
                 "SourceDBClusterIdentifier": "source", "UseLatestRestorableTime": true}},
               "Writer": {"Type": "AWS::RDS::DBInstance", "Properties": {"DBInstanceIdentifier": "stack-0", "Engine": "aurora-postgresql",
@@ -105,7 +105,9 @@ final class AuroraIT {
         assertThat(sql(host("restored-0"), "SELECT sum(n) FROM t")).isEqualTo("3");
         assertThat(sql(host("restored-single"), "SELECT sum(n) FROM t")).isEqualTo("1");
 
-        db.sh("aws cloudformation create-stack --stack-name restored --template-body \"$1\"", TEMPLATE.formatted(time));
+        db.sh(
+                "aws cloudformation create-stack --stack-name restored --template-body \"$1\"",
+                TEMPLATE.replace("TIME", time.toString()));
         assertThat(Databases.SLOW.value(
                         "the stack",
                         () -> db.sh("aws cloudformation describe-stacks --query Stacks[].StackStatus"),
