@@ -77,6 +77,19 @@ final class PostgresStandbyIT {
     }
 
     @Test
+    void aNewStandbyHasTheWalThatIsNotArchivedYet() throws Exception {
+        String call = "docker exec $1 bash -c 'eval \"$GANTRY_SCRIPT\"' engine $2";
+        String[] marker = sh(call, first.id, "mark_wal 0").split(" ", -1);
+        String file = "md5sum /data/db/pg_wal/" + first.sql("SELECT pg_walfile_name('" + marker[1] + "')");
+        Member third = containers.start("postgres");
+
+        follow(third, first);
+        third.awaitConfigured();
+
+        assertThat(sh("docker exec $1 $2", third.id, file)).isEqualTo(sh("docker exec $1 $2", first.id, file));
+    }
+
+    @Test
     void aPrimaryThatHangsRejoinsAfterTheFailover() throws Exception {
         first.hang();
         promote(second);

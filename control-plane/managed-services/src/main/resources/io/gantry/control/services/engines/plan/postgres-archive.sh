@@ -63,6 +63,20 @@ read_wal() {
     [ ! -f "$file" ] || { dd "if=$file" "skip=$2" "count=$3" bs=1M iflag=skip_bytes,count_bytes status=none && [ -f "$file" ]; }
 } 2>/dev/null
 
+# A base backup begins with a new file. Without the ones before it, a failover would leave a gap in the archive.
+# It takes about as many as a standby keeps.
+copy_unarchived_wal() {
+    local files=(/data/new/pg_wal/????????????????????????) name copy=/data/new/wal.partial
+    for name in $(sql "$primary_address" -c "SELECT name FROM pg_ls_waldir(), pg_replication_slots
+        WHERE slot_name = '$archive_slot' AND name ~ '^[0-9A-F]{24}$' AND right(name, 16) COLLATE \"C\" < '${files[0]: -16}'
+        AND right(name, 16) COLLATE \"C\" >= right(pg_walfile_name(restart_lsn), 16) ORDER BY name DESC LIMIT $((size_gib * 3))"); do
+        # The binary format has 25 bytes before the value.
+        sql "$primary_address" -c "COPY (SELECT pg_read_binary_file('pg_wal/$name')) TO STDOUT (FORMAT binary)" | tail -c +26 >$copy &&
+            truncate -s 16M $copy && mv $copy "/data/new/pg_wal/$name"
+    done
+    rm -f $copy
+}
+
 has_begun_recovery() {
     [ -f "/data/recovery.$GANTRY_SERVER" ]
 }

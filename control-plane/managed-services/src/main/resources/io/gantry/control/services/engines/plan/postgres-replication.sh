@@ -59,7 +59,7 @@ has_room_for_copy() {
 copy_primary() {
     if [ -d "$PGDATA" ]; then has_room_for_copy || return; fi
     explain 'It copies the data of the primary.'
-    pg_basebackup -D /data/new -d "$(primary_connection) tcp_user_timeout=30000" --checkpoint=fast --no-sync &&
+    pg_basebackup -D /data/new -d "$(primary_connection) tcp_user_timeout=30000" --checkpoint=fast --no-sync && copy_unarchived_wal &&
         touch /data/new/standby.signal && sync -f /data && mv /data/new /data/copy && sync /data && return
     explain 'The copy of the primary has failed, and is tried again; see the log.'
     rm -rf /data/new
