@@ -6,9 +6,6 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
-import software.amazon.awssdk.services.scheduler.SchedulerClient;
 
 /**
  * An exported cluster.
@@ -30,8 +27,10 @@ public record Export(String text, List<String> required, List<String> omitted) {
     /** Reads a cluster, by name or ARN, and writes it in a format. */
     public static Export of(Clients clients, String cluster, Format format) {
         var graph = new Graph();
-        omitSchedules(clients, new EcsReader(clients, graph).read(cluster), graph);
+        String arn = new EcsReader(clients, graph).read(cluster);
         DataStores.omit(clients, graph);
+        new Omissions(clients, graph).add(arn);
+        graph.omit("everything else that the cluster does not refer to, such as other clusters, networks and roles");
         return of(graph, clients.region(), format);
     }
 
@@ -68,21 +67,5 @@ public record Export(String text, List<String> required, List<String> omitted) {
                         .map(id -> "a reference for %s in the text of %s; a new resource gets another id"
                                 .formatted(id, resource.id())))
                 .toList();
-    }
-
-    /** Names what runs tasks in the cluster. */
-    private static void omitSchedules(Clients clients, String cluster, Graph graph) {
-        try (EventBridgeClient events = clients.of(EventBridgeClient.builder());
-                SchedulerClient scheduler = clients.of(SchedulerClient.builder())) {
-            events.listRuleNamesByTarget(r -> r.targetArn(cluster))
-                    .ruleNames()
-                    .forEach(rule -> graph.omit("EventBridge rule " + rule));
-            scheduler.listSchedulesPaginator(_ -> {}).schedules().stream()
-                    .filter(schedule -> cluster.equals(schedule.target().arn()))
-                    .forEach(schedule -> graph.omit("schedule " + schedule.name()));
-        } catch (AwsServiceException denied) {
-            graph.omit("any rules and schedules that run tasks; listing them failed: "
-                    + denied.awsErrorDetails().errorMessage());
-        }
     }
 }

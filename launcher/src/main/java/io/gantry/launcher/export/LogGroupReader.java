@@ -43,6 +43,10 @@ final class LogGroupReader {
         logs.describeMetricFiltersPaginator(r -> r.logGroupName(name))
                 .metricFilters()
                 .forEach(filter -> graph.omit("metric filter %s of log group %s".formatted(filter.filterName(), name)));
+        logs.describeSubscriptionFiltersPaginator(r -> r.logGroupName(name))
+                .subscriptionFilters()
+                .forEach(filter ->
+                        graph.omit("subscription filter %s of log group %s".formatted(filter.filterName(), name)));
     }
 
     private Map<String, String> tags(LogGroup group) {
