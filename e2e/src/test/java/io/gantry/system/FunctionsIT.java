@@ -66,12 +66,15 @@ final class FunctionsIT {
         String started = on.queue("started");
         String single = on.create(
                 "single",
-                "if (event.length) { await aws('sqs').sendMessage({QueueUrl: event, MessageBody: 'go'}); await new Promise(done => setTimeout(done, 15000)) } return globalThis.n = (globalThis.n ?? 0) + 1");
+                "if (event.length) { await aws('sqs').sendMessage({QueueUrl: process.env.QUEUE, MessageBody: 'go'}); await new Promise(done => setTimeout(done, 15000)) } return globalThis.n = (globalThis.n ?? 0) + 1");
+        // The URL names a node on the loopback, which the function cannot reach.
+        String url = on.sqs.getQueueUrl(r -> r.queueName("started")).queueUrl();
+        on.lambda.updateFunctionConfiguration(
+                r -> r.functionName(single).environment(e -> e.variables(Map.of("QUEUE", url))));
         on.lambda.putFunctionConcurrency(r -> r.functionName(single).reservedConcurrentExecutions(1));
         on.sqs.sendMessage(r -> r.queueUrl(started).messageBody("up"));
         on.take(started);
-        var slow = CompletableFuture.supplyAsync(() -> on.invoke(
-                single, on.sqs.getQueueUrl(r -> r.queueName("started")).queueUrl()));
+        var slow = CompletableFuture.supplyAsync(() -> on.invoke(single, "slow"));
         on.take(started);
         LambdaClient other = on.tools.shared.client(LambdaClient.builder(), 3, on.tools.region);
         assertThatThrownBy(() -> other.invoke(r -> r.functionName(single)))

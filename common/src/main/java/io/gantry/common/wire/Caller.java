@@ -1,5 +1,6 @@
 package io.gantry.common.wire;
 
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,5 +25,13 @@ public record Caller(Identity identity, Function<String, @Nullable String> heade
 
     public @Nullable String header(String lowerCaseName) {
         return headers.apply(lowerCaseName);
+    }
+
+    /** Whether the client called an HTTPS address, also that of a proxy which ended its TLS. */
+    public boolean usesHttps() {
+        String forwarded = header("x-forwarded-proto");
+        return forwarded == null
+                ? "https".equals(header(HttpRequest.SCHEME))
+                : forwarded.toLowerCase(Locale.ROOT).startsWith("https");
     }
 }

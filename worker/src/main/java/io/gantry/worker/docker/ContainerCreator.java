@@ -53,6 +53,7 @@ final class ContainerCreator {
     private final ContainerEngineKind kind;
     private final DockerFirelens firelens;
     private final DockerCalls calls;
+    private final QueueUrlRewriter queueUrls;
     private final FargatePlan fargate;
     private final boolean beforeDocker23;
     private final boolean selinux;
@@ -73,12 +74,14 @@ final class ContainerCreator {
             ContainerEngineKind kind,
             DockerFirelens firelens,
             DockerCalls calls,
+            QueueUrlRewriter queueUrls,
             Info engine) {
         fargate = new FargatePlan(new OpenFilesLimit(pauses), kind, engine);
         selinux = SelinuxLabels.areUsedBy(engine);
         beforeDocker23 = ContainerEngineKind.isBeforeDocker23(engine.getServerVersion());
         this.firelens = firelens;
         this.calls = calls;
+        this.queueUrls = queueUrls;
         this.kind = kind;
         efs = new EfsMounts(settings.efs(), settings.agentId());
         this.client = client;
@@ -126,6 +129,7 @@ final class ContainerCreator {
         }
         bridgePauses.provide(task, container, command, hostPorts);
         calls.configure(task, command);
+        queueUrls.apply(command);
         command.withLabels(DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         if (task.onFargate()) {
             fargate.apply(task, host);

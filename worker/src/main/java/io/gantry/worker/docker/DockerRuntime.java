@@ -111,6 +111,7 @@ public final class DockerRuntime implements ContainerRuntime {
                 kind,
                 firelens,
                 calls,
+                new QueueUrlRewriter(needs::installationRegistries),
                 info);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
         PulledImages memory = new PulledImages(settings.images().memory());

@@ -115,7 +115,7 @@ public record QueueApi(QueueEngine engine) {
     }
 
     private static String url(RequestContext context, Resource<QueueRow> queue) {
-        return SqsState.url(context.region(), queue.id());
+        return QueueUrls.of(context.caller(), context.region(), queue.id());
     }
 
     private static ListQueuesResponse urls(RequestContext context, SdkPojo request, Stream<Resource<QueueRow>> rows) {

@@ -1,10 +1,8 @@
 package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.common.wire.Caller;
-import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import java.net.URI;
-import java.util.Locale;
 
 /** Derives a WebSocket URL from the host and scheme that the client used for its request. */
 public final class SocketAddress {
@@ -16,12 +14,11 @@ public final class SocketAddress {
         URI known = URI.create(endpoints.agents());
         String given = caller.header("host");
         String host = given == null ? known.getRawAuthority() : given;
-        // A proxy may have ended the client's TLS.
-        String protocol = caller.header("x-forwarded-proto");
-        boolean secure = protocol == null
-                ? "https".equals(caller.header(HttpRequest.SCHEME))
-                        || (host.equalsIgnoreCase(known.getRawAuthority()) && "https".equals(known.getScheme()))
-                : protocol.toLowerCase(Locale.ROOT).startsWith("https");
+        // A proxy may have ended the client's TLS without saying so.
+        boolean secure = caller.usesHttps()
+                || (caller.header("x-forwarded-proto") == null
+                        && host.equalsIgnoreCase(known.getRawAuthority())
+                        && "https".equals(known.getScheme()));
         return (secure ? "wss://" : "ws://") + host;
     }
 }
