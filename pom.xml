@@ -67,6 +67,7 @@
         <slf4j.version>2.0.20</slf4j.version>
         <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
         <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <vertx.version>5.2.0</vertx.version>
 
         <archunit.version>1.5.0</archunit.version>

@@ -159,8 +159,9 @@ run_default_suite() {
     return "$status"
 }
 
-# Runs the default suite's tests that need no tool and no packaged program, and do not wait in real time.
+# Runs the default suite's tests that need no container engine and no packaged program, and do not wait in real time.
 run_quick_tests() {
+    install_postgresql
     run_maven test -Dexec.skip '-DexcludedGroups=docker | not-quick'
 }
 

@@ -1,6 +1,6 @@
 package io.gantry.bench;
 
-import io.gantry.control.services.sqs.engine.EngineTask;
+import io.gantry.control.services.sqs.elasticmq.EngineTask;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -403,6 +403,7 @@ public final class WorkerAgent implements AutoCloseable {
         capabilities.add(AwsEndpoints.CAPABILITY);
         if (containers.streams().calls() != null) {
             capabilities.add(GantryStreamMessage.CALLS_CAPABILITY);
+            capabilities.add(GantryStreamMessage.PORT_CAPABILITY);
         }
         if (containers.streams().terminals()) {
             capabilities.add(GantryStreamMessage.TTY_CAPABILITY);

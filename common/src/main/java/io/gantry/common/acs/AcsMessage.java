@@ -287,6 +287,12 @@ public sealed interface AcsMessage {
         /** The attribute of workers that serve {@link #CALLS}. */
         public static final String CALLS_CAPABILITY = "gantry.capability.task-calls";
 
+        /** Carries a TCP connection to the loopback of a managed task. The command is the port. */
+        public static final String PORT = "port";
+
+        /** The attribute of workers that serve {@link #PORT}. */
+        public static final String PORT_CAPABILITY = "gantry.capability.task-ports";
+
         /** The same order with an https URL. */
         public GantryStreamMessage withTls() {
             return new GantryStreamMessage(

@@ -108,6 +108,7 @@ import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sqs.SqsModule;
 import io.gantry.control.services.sqs.core.SqsState;
+import io.gantry.control.services.sqs.core.StoreLifecycle;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
@@ -119,7 +120,8 @@ import java.util.stream.Stream;
 /** Lists the services. A new service adds its state and its module here, and nowhere else. */
 public final class Modules implements Schema.Source {
 
-    static final List<ServerOwner> SERVER_OWNERS = List.of(new DatabaseLifecycle(), new CacheState());
+    static final List<ServerOwner> SERVER_OWNERS =
+            List.of(new DatabaseLifecycle(), new CacheState(), new StoreLifecycle());
 
     @Override
     public void declare(Schema.Builder schema) {

@@ -13,24 +13,35 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.elasticmq.rest.sqs.SQSRestServerBuilder;
 
-/** Engines on the loopback: ElasticMQ, and for tables a server that accepts everything and stores nothing. */
+/**
+ * Engines on the loopback: PostgreSQL or ElasticMQ for queues, and for tables a server that accepts everything and
+ * stores nothing.
+ */
 public final class TestEngines {
     private static final String TABLE = "{\"TableName\":\"t\",\"TableStatus\":\"ACTIVE\"}";
-    private static final EngineSettings SETTINGS = new EngineSettings(
-            Map.of(),
-            1024,
-            endpoint(SQSRestServerBuilder.withInterface("127.0.0.1")
-                    .withDynamicPort()
-                    .start()
-                    .waitUntilStarted()
-                    .localAddress()),
+    private static final EngineSettings.Endpoint TABLES =
             endpoint(serve(_ -> "{\"Table\":%s,\"TableDescription\":%s}".formatted(TABLE, TABLE))
-                    .getAddress()));
+                    .getAddress());
+
+    /** Starts at its first use. */
+    private static final class ElasticMq {
+        static final EngineSettings.Endpoint ENDPOINT = endpoint(SQSRestServerBuilder.withInterface("127.0.0.1")
+                .withDynamicPort()
+                .start()
+                .waitUntilStarted()
+                .localAddress());
+    }
 
     private TestEngines() {}
 
-    public static EngineSettings settings() {
-        return SETTINGS;
+    /** As with the setting sqs-engine. */
+    public static EngineSettings withElasticMq() {
+        return new EngineSettings(Map.of(), 1024, ElasticMq.ENDPOINT, TABLES, 20, null);
+    }
+
+    /** As with the settings sqs-database and sqs-storage. */
+    public static EngineSettings with(TestPostgres database, int storageGib) {
+        return new EngineSettings(Map.of(), 1024, null, TABLES, storageGib, database.url());
     }
 
     public static EngineSettings.Endpoint endpoint(InetSocketAddress address) {

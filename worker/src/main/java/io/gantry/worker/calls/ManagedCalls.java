@@ -2,11 +2,14 @@ package io.gantry.worker.calls;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.stream.CallFrame;
+import io.gantry.common.stream.Channel;
 import io.gantry.common.stream.FunctionCalls;
 import io.gantry.common.stream.FunctionCalls.Setup;
 import io.gantry.worker.runtime.StreamPeer;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.commons.io.FileUtils;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -66,6 +70,27 @@ public final class ManagedCalls {
                             "/",
                             Map.of("X-Amz-Target", request.argument(), "Content-Type", "application/x-amz-json-1.0"),
                             body));
+        }
+    }
+
+    /** Relays a connection to a port on the loopback of a process, until either end closes it. */
+    public void connect(long pid, int port, StreamPeer node) throws IOException {
+        try (var network = new TaskNetwork(pid, URI.create("http://127.0.0.1:" + port), directory);
+                Socket socket = network.socket()) {
+            socket.setSoTimeout(0);
+            node.onLeft(() -> IOUtils.closeQuietly(socket));
+            Thread.startVirtualThread(() -> {
+                try {
+                    node.input().transferTo(socket.getOutputStream());
+                } catch (IOException closed) {
+                    IOUtils.closeQuietly(socket);
+                }
+            });
+            var bytes = new byte[Channel.LARGEST_PART_BYTES];
+            InputStream in = socket.getInputStream();
+            for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
+                node.write(StreamPeer.Output.STDOUT, bytes, length);
+            }
         }
     }
 

@@ -105,6 +105,13 @@ final class TaskNetwork implements Closeable {
     }
 
     private DefaultBHttpClientConnection connect() throws IOException {
+        var connection = new DefaultBHttpClientConnection(LIMITS);
+        connection.bind(socket());
+        return connection;
+    }
+
+    /** A new connection to the server. */
+    Socket socket() throws IOException {
         Socket socket =
                 open(() -> SocketChannel.open(StandardProtocolFamily.INET)).socket();
         try {
@@ -114,9 +121,7 @@ final class TaskNetwork implements Closeable {
                     new InetSocketAddress(
                             InetAddress.ofLiteral(server.getHost()), server.getPort() < 0 ? 80 : server.getPort()),
                     TIMEOUT_MILLIS);
-            var connection = new DefaultBHttpClientConnection(LIMITS);
-            connection.bind(socket);
-            return connection;
+            return socket;
         } catch (IOException failure) {
             socket.close();
             throw failure;

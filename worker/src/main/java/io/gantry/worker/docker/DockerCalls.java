@@ -63,6 +63,11 @@ final class DockerCalls implements ContainerStreams.Calls {
         }
     }
 
+    @Override
+    public void connect(String engineId, int port, StreamPeer node) throws IOException {
+        Objects.requireNonNull(calls).connect(pid(engineId), port, node);
+    }
+
     private long pid(String container) throws IOException {
         InspectContainerResponse found = client.inspectContainerCmd(container).exec();
         return PauseContainers.pid(found.getId(), found);

@@ -57,6 +57,9 @@ public interface ContainerStreams {
     interface Calls {
         /** Takes the runtime id of an engine's container, or null for a function. */
         void serve(String taskArn, @Nullable String engineId, StreamPeer node) throws IOException;
+
+        /** Relays a connection to a port of an engine, until either end closes it. */
+        void connect(String engineId, int port, StreamPeer node) throws IOException;
     }
 
     /** Null if this runtime serves none. */

@@ -161,6 +161,12 @@ public final class StreamService implements AutoCloseable {
                         socket);
                 return new StreamControl.Exit(0);
             }
+            if (order.kind().equals(GantryStreamMessage.PORT) && calls != null && ManagedTasks.owns(order.taskArn())) {
+                carryingCalls.incrementAndGet();
+                socket.onLeft(carryingCalls::decrementAndGet);
+                calls.connect(runtimeId(order), Integer.parseInt(order.command().getFirst()), socket);
+                return new StreamControl.Exit(0);
+            }
             if (!order.kind().equals(GantryStreamMessage.LOGS)) {
                 throw new IOException("This worker does not know streams of the kind %s.".formatted(order.kind()));
             }

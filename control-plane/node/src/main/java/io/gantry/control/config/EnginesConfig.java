@@ -2,6 +2,7 @@ package io.gantry.control.config;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.http.CaBundle;
+import io.gantry.control.services.engines.client.DatabaseUrl;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Engine;
 import java.io.IOException;
@@ -25,7 +26,23 @@ final class EnginesConfig {
                         "DYNAMODB",
                         settings.text("DYNAMODB_ACCESS_KEY_ID", "gantry"),
                         settings.text("DYNAMODB_SECRET_ACCESS_KEY", "gantry"),
-                        settings.region("DYNAMODB_REGION", "us-east-1")));
+                        settings.region("DYNAMODB_REGION", "us-east-1")),
+                settings.integer("SQS_STORAGE", EngineSettings.DEFAULT.queueStorageGib(), 1, 16_384),
+                queueDatabase(settings));
+    }
+
+    private static @Nullable DatabaseUrl queueDatabase(Settings settings) {
+        String name = "SQS_DATABASE";
+        String text = settings.raw(name);
+        if (text != null && settings.raw("SQS_ENGINE") != null) {
+            settings.refuse(name, "cannot be set together with sqs-engine");
+        }
+        try {
+            return text == null ? null : DatabaseUrl.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            settings.refuse(name, "is not valid: " + invalid.getMessage());
+            return null;
+        }
     }
 
     private static EngineSettings.@Nullable Endpoint endpoint(

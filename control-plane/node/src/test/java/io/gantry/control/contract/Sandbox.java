@@ -7,6 +7,7 @@ import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.control.TestEngines;
 import io.gantry.control.TestNode;
+import io.gantry.control.TestPostgres;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -40,6 +41,7 @@ final class Sandbox {
     static final String OTHER_ACCOUNT = "222222222222";
     static final String OTHER_REGION = "eu-west-1";
     static final Sender OWNER = Sender.root(TestNode.ACCOUNT, TestNode.REGION);
+    private static final TestPostgres QUEUES = new TestPostgres();
     private static final String USER = "contract-user";
     private static final String READER = "contract-reader";
 
@@ -80,7 +82,7 @@ final class Sandbox {
 
     /** Builds the state from which every case starts. */
     void prepare(Runnable setUp) {
-        node = new TestNode(State.EMPTY, machines.get(), TestEngines.settings());
+        node = new TestNode(State.EMPTY, machines.get(), TestEngines.with(QUEUES, 20));
         node.submit(new Command.CreateAccountKey(
                 new InstallationIdentity.AccessKey("AKIATENANT", "secret"), OTHER_ACCOUNT));
         user = createUser(USER);

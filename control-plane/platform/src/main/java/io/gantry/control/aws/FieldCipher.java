@@ -9,6 +9,8 @@ import io.gantry.control.aws.core.EncryptedValues.Value;
 import io.gantry.control.aws.crypto.EncryptionKey;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import java.security.SecureRandom;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,22 +39,40 @@ public final class FieldCipher {
 
     private final Keyring keyring;
     private final Supplier<State> state;
-    private final @Nullable RequestContext request;
+    private final @Nullable Writer writer;
     private final Map<String, EncryptionKey> dataKeys = new HashMap<>();
     private final Map<String, Boolean> readable = new HashMap<>();
+
+    /** Stores a new data key. */
+    private record Writer(NodeContext node, Function<Command, Reply> commit) {}
 
     /** May block, to create a data key or to ask other nodes for the secrets key. */
     public FieldCipher(RequestContext request) {
         this.keyring = request.node().keyring();
         this.state = request::state;
-        this.request = request;
+        this.writer = new Writer(request.node(), command -> request.log().commitUnconditionally(command));
+    }
+
+    /** The same outside a request, on a thread that may block. */
+    public FieldCipher(NodeContext node, AccountRegion region) {
+        this.keyring = node.keyring();
+        this.state = () -> node.replica().state().in(region);
+        this.writer = new Writer(node, command -> {
+            var committed = (node.replica().state().isHome(region)
+                            ? node.commands()
+                            : node.commands().within(region))
+                    .submit(command)
+                    .join();
+            node.replica().await(committed.index()).join();
+            return committed.reply();
+        });
     }
 
     /** For a controller: it waits for no other node, and encrypts only what it has decrypted. */
     public FieldCipher(Keyring keyring, State region) {
         this.keyring = keyring;
         this.state = () -> region;
-        this.request = null;
+        this.writer = null;
     }
 
     public static boolean isDataKey(Value value) {
@@ -108,21 +129,21 @@ public final class FieldCipher {
     private String generation() {
         String current = Objects.requireNonNullElse(EncryptedValues.activeKey(state.get()), "0");
         if (state.get().get(EncryptedValues.TABLE, id(current)) == null) {
-            if (request == null) {
+            if (writer == null) {
                 return Collections.min(dataKeys.keySet());
             }
-            create(request, current);
+            create(writer, current);
         }
         return current;
     }
 
-    private void create(RequestContext context, String generation) {
+    private void create(Writer to, String generation) {
         byte[] bytes = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(bytes);
-        String inUse = EncryptedValues.fingerprintInUse(context.node().replica().state());
+        String inUse = EncryptedValues.fingerprintInUse(to.node().replica().state());
         EncryptionKey key = available(() -> keyring.forEncryption(inUse));
         var value = new Value(id(generation), key.fingerprint(), key.encrypt(bytes, binding(generation)));
-        Reply reply = context.log().commitUnconditionally(new EncryptedValues.CreateValue(OWNER + generation, value));
+        Reply reply = to.commit().apply(new EncryptedValues.CreateValue(OWNER + generation, value));
         if (reply instanceof Reply.Rejected rejected && rejected.code().equals(EncryptedValues.KEY_ROTATED)) {
             throw AwsErrors.unavailable(rejected.message());
         }
@@ -136,7 +157,7 @@ public final class FieldCipher {
     private EncryptionKey read(String generation) {
         Value value = Check.present(state.get().get(EncryptedValues.TABLE, id(generation)), generation);
         EncryptionKey key =
-                request == null ? keyring.requireLocal(value.fingerprint()) : keyring.require(value.fingerprint());
+                writer == null ? keyring.requireLocal(value.fingerprint()) : keyring.require(value.fingerprint());
         byte[] bytes = key.decrypt(value.ciphertext(), binding(generation));
         return Check.present(EncryptionKey.parse(Base64.getEncoder().encodeToString(bytes)), generation);
     }

@@ -22,7 +22,7 @@ import software.amazon.awssdk.core.SdkPojo;
 /** Finds the names of what databases, caches, queues and functions run on, in one account and region; pure. */
 record HiddenResources(State state) {
     /** Also matches within a text, such as a tag that lists volumes, or the input of a schedule. */
-    private static final Pattern EC2_ID = Pattern.compile("(sgr?|vol|snap)-[0-9a-f]{17}");
+    private static final Pattern EC2_ID = Pattern.compile("(sgr?|vol|snap|vpc|subnet|eni)-[0-9a-f]{17}");
 
     private static final Pattern ELB_ARN =
             Pattern.compile("arn:aws:elasticloadbalancing:[^/]*(?::targetgroup|/net)/([^/]+)/");

@@ -3,29 +3,44 @@ package io.gantry.control.services.sqs;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Violations;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.client.EngineSettings;
+import io.gantry.control.services.sqs.access.Queues;
 import io.gantry.control.services.sqs.api.MessageApi;
+import io.gantry.control.services.sqs.api.MoveTaskApi;
 import io.gantry.control.services.sqs.api.QueueApi;
+import io.gantry.control.services.sqs.controller.MoveTasks;
+import io.gantry.control.services.sqs.controller.QueueMigration;
 import io.gantry.control.services.sqs.controller.QueueMonitor;
-import io.gantry.control.services.sqs.engine.EngineTask;
-import io.gantry.control.services.sqs.engine.QueueEngine;
+import io.gantry.control.services.sqs.controller.StoreController;
+import io.gantry.control.services.sqs.core.SqsState;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Serves SQS. */
 public final class SqsModule implements ServiceModule {
     private final NodeContext node;
-    private final QueueEngine engine;
+    private final Queues queues;
     private final EngineSettings settings;
+    private final Map<AccountRegion, QueueMonitor.Usage> usage = new ConcurrentHashMap<>();
 
     public SqsModule(NodeContext node, TaskCommands tasks, EngineSettings settings) {
         this.node = node;
         this.settings = settings;
-        engine = new QueueEngine(node, tasks, settings.queues());
+        queues = new Queues(node, tasks, settings);
     }
 
     @Override
@@ -34,13 +49,34 @@ public final class SqsModule implements ServiceModule {
                 node,
                 Api.any("sqs", "AmazonSQS", "2012-11-05", "http://queue.amazonaws.com/doc/2012-11-05/")
                         .violations(found -> AwsErrors.of("MissingParameter", Violations.sentence(found))));
-        new QueueApi(engine).declare(service);
-        new MessageApi(engine).declare(service);
+        new QueueApi(queues).declare(service);
+        new MessageApi(queues).declare(service);
+        new MoveTaskApi(queues).declare(service);
         return List.of(service);
     }
 
     @Override
     public List<Controller> controllers() {
-        return List.of(EngineTask.controller(node, settings), QueueMonitor.controller(node, engine, settings));
+        return List.of(
+                loop(Duration.ofMillis(500), SqsState::isUsed, () -> new StoreController(settings)),
+                loop(QueueMonitor.PERIOD, SqsState::isUsed, () -> new QueueMonitor(queues, usage)),
+                loop(Duration.ofMillis(100), QueueMigration::isActive, () -> new QueueMigration(queues)),
+                loop(
+                        MoveTasks.PERIOD,
+                        state -> state.get(SqsState.MOVE_TASKS.table()).size() > 0,
+                        () -> new MoveTasks(queues)));
+    }
+
+    private Controller loop(Duration period, Predicate<State> active, Supplier<RegionLoop.Step> steps) {
+        return new RegionLoop(node, new RegionLoop.Job(node.loops().leader(), period, active, false, steps));
+    }
+
+    /** Only the leader measures. */
+    @Override
+    public Stream<Headroom> ownHeadroom() {
+        usage.values()
+                .removeIf(each -> node.clock().nowMillis() - each.atMillis()
+                        > QueueMonitor.PERIOD.multipliedBy(6).toMillis());
+        return usage.values().stream().map(QueueMonitor.Usage::headroom);
     }
 }

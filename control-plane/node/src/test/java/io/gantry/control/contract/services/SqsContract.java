@@ -3,6 +3,7 @@ package io.gantry.control.contract.services;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.sqs.SqsClient;
@@ -11,10 +12,7 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 final class SqsContract extends ServiceContract<SqsClient> {
-    private final ResourceContract<SqsClient> queue = resource(
-                    "sqs:queue",
-                    n -> new Instance(
-                            client().createQueue(r -> r.queueName("queue" + n)).queueUrl(), arn("queue" + n)))
+    private final ResourceContract<SqsClient> queue = resource("sqs:queue", this::createQueue)
             .notFound("AWS.SimpleQueueService.NonExistentQueue")
             .quota("sqs.queues", "OverLimit")
             .delete((c, it) -> c.deleteQueue(r -> r.queueUrl(it.name())))
@@ -44,7 +42,29 @@ final class SqsContract extends ServiceContract<SqsClient> {
         });
         exempt("retry.invocation", "SendMessage.*", "a standard queue stores a repeated message twice");
         messages();
+        moveTasks();
         exempt("audit.record", "(Send|Delete|Change)Message.*", "CloudTrail records data events only on request");
+    }
+
+    private Instance createQueue(int n) {
+        String url = client().createQueue(r -> r.queueName("queue" + n)).queueUrl();
+        node().time.advance(Duration.ofMillis(200));
+        return new Instance(url, arn("queue" + n));
+    }
+
+    private void moveTasks() {
+        write(c -> c.startMessageMoveTask(r -> r.sourceArn(deadLetterQueue())));
+        write(c -> c.cancelMessageMoveTask(
+                        r -> r.taskHandle(client().startMessageMoveTask(it -> it.sourceArn(deadLetterQueue()))
+                                .taskHandle())))
+                .target(queue);
+        read(c -> c.listMessageMoveTasks(r -> r.sourceArn(queue.arn())));
+    }
+
+    private String deadLetterQueue() {
+        client().createQueue(r -> r.queueName("a")
+                .attributesWithStrings(Map.of("RedrivePolicy", "{\"deadLetterTargetArn\":\"" + queue.arn() + "\"}")));
+        return queue.arn();
     }
 
     private void messages() {

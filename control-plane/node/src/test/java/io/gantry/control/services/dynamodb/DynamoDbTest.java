@@ -42,7 +42,7 @@ final class DynamoDbTest {
         DynamoDbClient tables = new TestNode(
                         State.EMPTY,
                         MachineProvider.NONE,
-                        new EngineSettings(Map.of(), 1024, null, TestEngines.endpoint(engine.getAddress())))
+                        new EngineSettings(Map.of(), 1024, null, TestEngines.endpoint(engine.getAddress()), 20, null))
                 .client(DynamoDbClient.builder());
         tables.createTable(r -> r.tableName("orders"));
         answer =

@@ -3,223 +3,312 @@ package io.gantry.control.services.sqs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.TestEngines;
 import io.gantry.control.TestNode;
-import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.autoscaling.controller.MachineProvider;
-import io.gantry.control.services.sqs.core.Backlog;
-import java.nio.charset.StandardCharsets;
+import io.gantry.control.TestPostgres;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
-import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
-import software.amazon.awssdk.services.eventbridge.model.Target;
-import software.amazon.awssdk.services.sns.SnsClient;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.Datapoint;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.sqs.SqsClient;
-import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
-import software.amazon.awssdk.services.sqs.model.InvalidAttributeValueException;
+import software.amazon.awssdk.services.sqs.model.ListMessageMoveTasksResultEntry;
 import software.amazon.awssdk.services.sqs.model.Message;
-import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
-import software.amazon.awssdk.services.sqs.model.QueueNameExistsException;
-import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.OverLimitException;
+import software.amazon.awssdk.services.sqs.model.ReceiptHandleIsInvalidException;
+import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 
-/** Queues on a real ElasticMQ. The SDK verifies the digests of all messages. */
-final class SqsTest {
-    private static final String ARN = "arn:aws:sqs:us-east-1:123456789012:";
+/** Queues on a real PostgreSQL, whose clock the tests can advance. */
+final class SqsTest extends QueueCases {
+    private static final Map<String, String> FIFO = Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true");
 
-    private final TestNode node = new TestNode(State.EMPTY, MachineProvider.NONE, TestEngines.settings());
-    private final SqsClient sqs = node.client(SqsClient.builder());
+    private final TestPostgres database;
+    private Duration advanced = Duration.ZERO;
 
-    /** All nodes draw the same ids, and share the engine. */
-    @BeforeEach
-    void drawOtherIds() {
-        ((Random) node.context.random()).setSeed(UUID.randomUUID().getLeastSignificantBits());
+    SqsTest() {
+        var created = new TestPostgres();
+        super(TestEngines.with(created, 1));
+        database = created;
     }
 
-    private String queue(String name, Map<String, String> attributes) {
-        return sqs.createQueue(r -> r.queueName(name).attributesWithStrings(attributes))
-                .queueUrl();
+    @Override
+    void advance(Duration time) {
+        advanced = advanced.plus(time);
+        node.time.advance(Duration.ofMillis(200));
+        if (database.execute("SELECT to_regnamespace('gantry_sqs')") != null) {
+            database.execute(
+                    "CREATE OR REPLACE FUNCTION gantry_sqs.now_ms() RETURNS bigint LANGUAGE sql AS 'SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint + "
+                            + advanced.toMillis() + "'");
+        }
+        node.time.advance(time);
     }
 
-    private List<Message> receive(String queue) {
-        return sqs.receiveMessage(r -> r.queueUrl(queue)
-                        .maxNumberOfMessages(10)
-                        .messageSystemAttributeNamesWithStrings("All")
-                        .messageAttributeNames("app.*"))
+    private void send(String queue, String group, String... bodies) {
+        Stream.of(bodies)
+                .forEach(body ->
+                        sqs.sendMessage(r -> r.queueUrl(queue).messageBody(body).messageGroupId(group)));
+    }
+
+    private List<Message> receive(String queue, int max) {
+        return sqs.receiveMessage(r -> r.queueUrl(queue).maxNumberOfMessages(max))
                 .messages();
     }
 
-    private static SendMessageBatchRequestEntry.Builder entry(String id) {
-        return SendMessageBatchRequestEntry.builder().id(id).messageBody(id);
+    private void delete(String queue, Message message) {
+        sqs.deleteMessage(r -> r.queueUrl(queue).receiptHandle(message.receiptHandle()));
     }
 
-    @Test
-    void aDeadLetterKeepsItsIdAndAttributes() {
-        String dead = queue("dead", Map.of());
-        String jobs = queue(
-                "jobs",
-                Map.of(
-                        "VisibilityTimeout",
-                        "0",
-                        "RedrivePolicy",
-                        "{\"maxReceiveCount\":\"2\",\"deadLetterTargetArn\":\"" + ARN + "dead\"}"));
-        var value = MessageAttributeValue.builder()
-                .dataType("Binary.png")
-                .binaryValue(SdkBytes.fromUtf8String("é"))
-                .build();
-        String id = sqs.sendMessage(r ->
-                        r.queueUrl(jobs).messageBody("job").messageAttributes(Map.of("app.a", value, "other", value)))
-                .messageId();
-        assertThat(Stream.generate(() -> receive(jobs).size()).limit(4)).containsExactly(1, 1, 0, 0);
-        Message letter = receive(dead).getFirst();
-        assertThat(letter.messageId()).isEqualTo(id);
-        assertThat(letter.messageAttributes()).isEqualTo(Map.of("app.a", value));
-        assertThat(letter.attributesAsStrings())
-                .containsEntry("DeadLetterQueueSourceArn", ARN + "jobs")
-                .doesNotContainKey("AWSTraceHeader");
+    private void release(String queue, Message message) {
+        sqs.changeMessageVisibility(
+                r -> r.queueUrl(queue).receiptHandle(message.receiptHandle()).visibilityTimeout(0));
     }
 
-    @Test
-    void aFifoQueueKeepsTheOrderOfABatchAndDropsItsRepetition() {
-        String jobs = queue("jobs.fifo", Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true"));
-        var entries = Stream.of("c", "a", "d", "b")
-                .map(id -> entry(id).messageGroupId("g").build())
+    /** Visible, in flight and delayed. */
+    private List<Integer> depth(String queue) {
+        var all = sqs.getQueueAttributes(r -> r.queueUrl(queue).attributeNamesWithStrings("All"))
+                .attributesAsStrings();
+        return Stream.of("", "NotVisible", "Delayed")
+                .map(kind -> Integer.valueOf(all.get("ApproximateNumberOfMessages" + kind)))
                 .toList();
-        sqs.sendMessageBatch(r -> r.queueUrl(jobs).entries(entries));
-        assertThat(sqs.sendMessageBatch(r -> r.queueUrl(jobs).entries(entries)).successful())
-                .hasSize(4)
-                .allMatch(each -> each.sequenceNumber() != null);
-        assertThat(receive(jobs)).extracting(Message::body).containsExactly("c", "a", "d", "b");
+    }
+
+    private static Map<String, String> redrivenTo(String name, Map<String, String> more) {
+        var attributes = new HashMap<>(more);
+        attributes.putAll(Map.of(
+                "VisibilityTimeout",
+                "0",
+                "RedrivePolicy",
+                "{\"maxReceiveCount\":1,\"deadLetterTargetArn\":\"" + ARN + name + "\"}"));
+        return attributes;
     }
 
     @Test
-    void messagesExpireWithoutAConsumer() {
-        String jobs = queue("jobs", Map.of("MessageRetentionPeriod", "60"));
-        sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("old"));
-        node.time.advance(Duration.ofSeconds(140));
-        assertThat(sqs.getQueueAttributes(r -> r.queueUrl(jobs)
-                                .attributeNamesWithStrings(
-                                        "ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"))
-                        .attributes()
-                        .values())
-                .containsExactly("0", "0");
+    void depthAndAgeAreExact() {
+        String jobs = queue("jobs", Map.of("VisibilityTimeout", "600"));
+        send(jobs, null, "old");
+        advance(Duration.ofSeconds(100));
+        send(jobs, null, "a", "b", "c", "d");
+        sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("later").delaySeconds(900));
+        List<Message> first = receive(jobs, 3);
+        assertThat(first).extracting(Message::body).containsExactly("old", "a", "b");
+        delete(jobs, first.get(1));
+        delete(jobs, first.get(1));
+        assertThat(depth(jobs)).containsExactly(2, 2, 1);
+        database.execute(
+                "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()");
+        advance(Duration.ofSeconds(20));
+        assertThat(depth(jobs)).containsExactly(2, 2, 1);
+        Instant now = node.context.clock().now();
+        assertThat(node.client(CloudWatchClient.builder())
+                        .getMetricStatistics(r -> r.namespace("AWS/SQS")
+                                .metricName("ApproximateAgeOfOldestMessage")
+                                .dimensions(Dimension.builder()
+                                        .name("QueueName")
+                                        .value("jobs")
+                                        .build())
+                                .startTime(now.minusSeconds(600))
+                                .endTime(now.plusSeconds(60))
+                                .period(60)
+                                .statisticsWithStrings("Maximum"))
+                        .datapoints())
+                .extracting(Datapoint::maximum)
+                .anyMatch(seconds -> seconds >= 120 && seconds < 180);
     }
 
     @Test
-    void theAgeIsThatOfThePeriodThatTheBacklogReachesBackTo() {
-        var sent = List.of(new Backlog.Sent(10, 5, 500), new Backlog.Sent(20, 4, 400), new Backlog.Sent(30, 1, 7));
-        assertThat(Backlog.of(3, sent, 2)).isEqualTo(new Backlog(20, 3 * 1_024 + 207));
-        assertThat(Backlog.of(11, sent, 2).oldestMillis()).isEqualTo(2);
-    }
-
-    @Test
-    void aBadEntryFailsAloneAndAPurgeRemovesTheRest() {
-        String jobs = queue("jobs", Map.of("MaximumMessageSize", "1024", "VisibilityTimeout", "0"));
-        assertThat(sqs.sendMessageBatch(r -> r.queueUrl(jobs)
-                                .entries(
-                                        entry("a").messageBody("é".repeat(513)).build(),
-                                        entry("b").messageBody("\0").build(),
-                                        entry("c").build()))
-                        .failed())
-                .extracting(BatchResultErrorEntry::code)
-                .containsExactly("InvalidParameterValue", "InvalidMessageContents");
-        assertThat(receive(jobs)).extracting(Message::body).containsExactly("c");
-        sqs.purgeQueue(r -> r.queueUrl(jobs));
+    void aGroupWaitsWhileAnyOfItsMessagesIsInFlight() {
+        String jobs = queue("jobs.fifo", FIFO);
+        send(jobs, "a", "a1", "a2", "a3");
+        send(jobs, "b", "b1");
+        List<Message> held = receive(jobs, 2);
+        assertThat(held).extracting(Message::body).containsExactly("a1", "a2");
+        release(jobs, held.get(0));
+        assertThat(receive(jobs, 1)).extracting(Message::body).containsExactly("b1");
         assertThat(receive(jobs)).isEmpty();
-        assertThatThrownBy(() -> queue("jobs", Map.of("VisibilityTimeout", "1")))
-                .isInstanceOf(QueueNameExistsException.class);
-        assertThatThrownBy(() -> queue("bad", Map.of("RedrivePolicy", "{")))
-                .isInstanceOf(InvalidAttributeValueException.class);
-    }
-
-    private String openTo(String name, String service) {
-        return queue(
-                name,
-                Map.of(
-                        "Policy",
-                        "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"sqs:SendMessage\",\"Resource\":\"*\",\"Principal\":{\"Service\":\""
-                                + service
-                                + ".amazonaws.com\"}}}"));
+        release(jobs, held.get(1));
+        List<Message> again = receive(jobs, 1);
+        assertThat(again).extracting(Message::body).containsExactly("a1");
+        assertThatThrownBy(() -> delete(jobs, held.get(0))).hasMessageContaining("has expired");
+        assertThatThrownBy(() -> release(jobs, held.get(0))).isInstanceOf(ReceiptHandleIsInvalidException.class);
+        delete(jobs, again.getFirst());
+        assertThat(receive(jobs)).extracting(Message::body).containsExactly("a2", "a3");
     }
 
     @Test
-    void whatAPolicyDeniesToAServiceGoesToItsDeadLetterQueue() {
-        String ofSns = openTo("sns", "sns");
-        String ofEvents = openTo("events", "events");
-        SnsClient sns = node.client(SnsClient.builder());
-        String topic = sns.createTopic(r -> r.name("t")).topicArn();
-        sns.subscribe(r -> r.topicArn(topic)
-                .protocol("sqs")
-                .endpoint(ARN + "events")
-                .attributes(Map.of(
-                        "RawMessageDelivery",
-                        "true",
-                        "RedrivePolicy",
-                        "{\"deadLetterTargetArn\":\"" + ARN + "sns\"}")));
-        sns.publish(r -> r.topicArn(topic).message("published"));
-        EventBridgeClient events = node.client(EventBridgeClient.builder());
-        events.putRule(r -> r.name("r").eventPattern("{\"source\":[\"shop\"]}"));
-        events.putTargets(r -> r.rule("r")
-                .targets(
-                        Target.builder()
-                                .id("denied")
-                                .arn(ARN + "sns")
-                                .input("1")
-                                .deadLetterConfig(it -> it.arn(ARN + "events"))
-                                .build(),
-                        Target.builder()
-                                .id("allowed")
-                                .arn(ARN + "events")
-                                .input("2")
-                                .build()));
-        events.putEvents(r -> r.entries(PutEventsRequestEntry.builder()
-                .source("shop")
-                .detailType("t")
-                .detail("{}")
-                .build()));
+    void aDeletedMessageDeduplicatesForFiveMinutes() {
+        String jobs = queue("jobs.fifo", FIFO);
+        Supplier<SendMessageResponse> send =
+                () -> sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("same").messageGroupId("g"));
+        var first = send.get();
+        delete(jobs, receive(jobs).getFirst());
+        advance(Duration.ofSeconds(240));
+        assertThat(send.get())
+                .extracting(SendMessageResponse::messageId, SendMessageResponse::sequenceNumber)
+                .containsExactly(first.messageId(), first.sequenceNumber());
+        assertThat(receive(jobs)).isEmpty();
+        advance(Duration.ofSeconds(61));
+        assertThat(Long.valueOf(send.get().sequenceNumber())).isGreaterThan(Long.valueOf(first.sequenceNumber()));
+        assertThat(receive(jobs)).hasSize(1);
+    }
+
+    @Test
+    void aRepeatedReceiveAttemptGetsTheSameReceipts() {
+        String jobs = queue("jobs.fifo", FIFO);
+        send(jobs, "g", "1", "2", "3");
+        Function<String, List<Message>> attempt = id -> sqs.receiveMessage(
+                        r -> r.queueUrl(jobs).maxNumberOfMessages(2).receiveRequestAttemptId(id))
+                .messages();
+        List<Message> first = attempt.apply("one");
+        advance(Duration.ofSeconds(20));
+        assertThat(attempt.apply("one")).hasSize(2).isEqualTo(first);
+        advance(Duration.ofSeconds(20));
+        assertThat(attempt.apply("two")).isEmpty();
+        assertThatThrownBy(() -> attempt.apply("a b")).hasMessageContaining("ReceiveRequestAttemptId");
+    }
+
+    @Test
+    void aReceiptWorksOnlyForItsQueue() {
+        String jobs = queue("jobs", Map.of());
+        String other = queue("other", Map.of());
+        send(jobs, null, "job");
+        Message job = receive(jobs).getFirst();
+        delete(other, job);
+        assertThatThrownBy(() -> release(other, job)).isInstanceOf(ReceiptHandleIsInvalidException.class);
+        assertThatThrownBy(() -> delete(jobs, job.copy(it -> it.receiptHandle("x"))))
+                .isInstanceOf(ReceiptHandleIsInvalidException.class);
+        assertThat(depth(jobs)).containsExactly(0, 1, 0);
+        SqsClient stranger = node.client(SqsClient.builder(), "eu-west-1", TestNode.ACCOUNT);
+        String theirs = stranger.createQueue(r -> r.queueName("jobs")).queueUrl();
+        advance(Duration.ofSeconds(31));
+        assertThat(stranger.receiveMessage(r -> r.queueUrl(theirs)).messages()).isEmpty();
+        assertThat(receive(jobs)).hasSize(1);
+    }
+
+    @Test
+    void deadLettersGoBackToTheirQueuesInOrderAndAtTheGivenRate() {
+        String dead = queue("dead.fifo", FIFO);
+        String one = queue("one.fifo", redrivenTo("dead.fifo", FIFO));
+        String two = queue("two.fifo", redrivenTo("dead.fifo", FIFO));
+        send(one, "g", "1", "2", "3");
+        send(two, "g", "4");
+        Stream.of(one, one, two, two).forEach(this::receive);
+        assertThat(depth(dead)).containsExactly(4, 0, 0);
+        Runnable start = () ->
+                sqs.startMessageMoveTask(r -> r.sourceArn(ARN + "dead.fifo").maxNumberOfMessagesPerSecond(2));
+        start.run();
+        assertThatThrownBy(start::run).hasMessageContaining("already a task running");
+        node.time.advance(Duration.ofMillis(500));
+        assertThat(depth(dead)).containsExactly(2, 0, 0);
         node.time.advance(Duration.ofSeconds(3));
-        assertThat(receive(ofSns)).extracting(Message::body).containsExactly("published");
-        assertThat(receive(ofEvents)).extracting(Message::body).containsExactlyInAnyOrder("1", "2");
+        assertThat(lastTask("dead.fifo"))
+                .extracting(
+                        ListMessageMoveTasksResultEntry::status,
+                        ListMessageMoveTasksResultEntry::approximateNumberOfMessagesMoved,
+                        ListMessageMoveTasksResultEntry::approximateNumberOfMessagesToMove)
+                .containsExactly("COMPLETED", 4L, 4L);
+        assertThat(receive(one))
+                .allMatch(each -> !each.attributesAsStrings().containsKey("DeadLetterQueueSourceArn"))
+                .extracting(Message::body)
+                .containsExactly("1", "2", "3");
+        assertThat(receive(two)).extracting(Message::body).containsExactly("4");
     }
 
-    private String query(String path, String form) {
-        var headers = Map.of(
-                "authorization",
-                "AWS4-HMAC-SHA256 Credential=AKIA/20270101/us-east-1/sqs/aws4_request, SignedHeaders=host, Signature=0");
-        return new String(
-                node.dispatcher
-                        .dispatch(new HttpRequest(
-                                "POST",
-                                path,
-                                null,
-                                headers::get,
-                                ("Version=2012-11-05&Action=" + form).getBytes(StandardCharsets.UTF_8),
-                                "",
-                                true))
-                        .body(),
-                StandardCharsets.UTF_8);
+    private ListMessageMoveTasksResultEntry lastTask(String queue) {
+        return sqs.listMessageMoveTasks(r -> r.sourceArn(ARN + queue)).results().getFirst();
     }
 
     @Test
-    void olderClientsSpeakTheQueryProtocol() {
-        String path = "/123456789012/jobs";
-        assertThat(query(path, "PurgeQueue")).contains("<Code>AWS.SimpleQueueService.NonExistentQueue<");
-        query("/", "CreateQueue&QueueName=jobs&Attribute.1.Name=VisibilityTimeout&Attribute.1.Value=7");
-        assertThat(query(path, "GetQueueAttributes&AttributeName.1=VisibilityTimeout"))
-                .contains("Result><Attribute><Name>VisibilityTimeout</Name><Value>7</Value></Attribute></");
-        assertThat(
-                        query(
-                                path,
-                                "SendMessageBatch&SendMessageBatchRequestEntry.1.Id=a&SendMessageBatchRequestEntry.1.MessageBody=b"))
-                .contains("Result><SendMessageBatchResultEntry><Id>a<");
-        assertThat(query(path, "ReceiveMessage")).contains("Result><Message><MessageId>", "<Body>b<");
+    void aMoveTaskKeepsWhatItCannotPlaceAndCanBeCancelled() {
+        String dead = queue("dead", Map.of());
+        String jobs = queue("jobs", redrivenTo("dead", Map.of()));
+        send(dead, null, "a", "b", "c");
+        assertThatThrownBy(() -> sqs.startMessageMoveTask(r -> r.sourceArn(ARN + "jobs")))
+                .hasMessageContaining("Dead Letter Queue");
+        sqs.startMessageMoveTask(r -> r.sourceArn(ARN + "dead"));
+        node.time.advance(Duration.ofMillis(500));
+        assertThat(lastTask("dead").failureReason()).isEqualTo("CouldNotDetermineMessageSource");
+        String handle = sqs.startMessageMoveTask(r ->
+                        r.sourceArn(ARN + "dead").destinationArn(ARN + "jobs").maxNumberOfMessagesPerSecond(1))
+                .taskHandle();
+        node.time.advance(Duration.ofSeconds(1));
+        assertThat(sqs.cancelMessageMoveTask(r -> r.taskHandle(handle)).approximateNumberOfMessagesMoved())
+                .isEqualTo(1);
+        node.time.advance(Duration.ofSeconds(3));
+        assertThat(lastTask("dead").status()).isEqualTo("CANCELLED");
+        assertThat(List.of(depth(dead), depth(jobs))).containsExactly(List.of(2, 0, 0), List.of(1, 0, 0));
+    }
+
+    @Test
+    void aFloodStopsOnlyTheSendsToItsQueue() {
+        String flooded = queue("flooded", Map.of());
+        String other = queue("other", Map.of());
+        String mebibyte = "x".repeat(1 << 20);
+        IntStream.range(0, 410).forEach(_ -> send(flooded, null, mebibyte));
+        node.time.advance(Duration.ofSeconds(5));
+        assertThatThrownBy(() -> send(flooded, null, "more"))
+                .isInstanceOf(OverLimitException.class)
+                .hasMessageContaining("sqs-storage");
+        send(other, null, "job");
+        receive(flooded, 2).forEach(each -> delete(flooded, each));
+        node.time.advance(Duration.ofSeconds(5));
+        send(flooded, null, "more");
+        sqs.deleteQueue(r -> r.queueUrl(flooded));
+        node.time.advance(Duration.ofSeconds(10));
+        assertThat(database.execute("SELECT count(*) FROM gantry_sqs.messages")).isEqualTo("1");
+    }
+
+    @Test
+    void aLongPollGetsWhatIsSentOrBecomesVisible() throws Exception {
+        String jobs = queue("jobs", Map.of("VisibilityTimeout", "1"));
+        Supplier<List<Message>> poll = () ->
+                sqs.receiveMessage(r -> r.queueUrl(jobs).waitTimeSeconds(20)).messages();
+        var waiting = CompletableFuture.supplyAsync(poll, Thread::startVirtualThread);
+        send(jobs, null, "job");
+        assertThat(waiting.get()).hasSize(1);
+        assertThat(poll.get()).hasSize(1);
+    }
+
+    @Test
+    void concurrentConsumersGetEachMessageOnceAndGroupsInOrder() throws Exception {
+        String jobs = queue("jobs.fifo", FIFO);
+        Map<String, List<Integer>> seen = new ConcurrentHashMap<>();
+        var left = new AtomicInteger(400);
+        var work = new ArrayList<Callable<Object>>();
+        for (String group : List.of("a", "b", "c", "d")) {
+            seen.put(group, Collections.synchronizedList(new ArrayList<>()));
+            work.add(Executors.callable(() -> IntStream.range(0, 100).forEach(n -> send(jobs, group, group + n))));
+            work.add(Executors.callable(() -> {
+                while (left.get() > 0 && !Thread.currentThread().isInterrupted()) {
+                    List<Message> messages = receive(jobs, 3);
+                    messages.forEach(each -> seen.get(each.body().substring(0, 1))
+                            .add(Integer.valueOf(each.body().substring(1))));
+                    messages.reversed().forEach(each -> delete(jobs, each));
+                    left.addAndGet(-messages.size());
+                }
+            }));
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var each : threads.invokeAll(work, 2, TimeUnit.MINUTES)) {
+                each.get();
+            }
+        }
+        assertThat(seen.values()).containsOnly(IntStream.range(0, 100).boxed().toList());
+        assertThat(depth(jobs)).containsExactly(0, 0, 0);
     }
 }

@@ -38,11 +38,12 @@ record StreamRequest(
     enum Kind {
         LOGS,
         EXEC,
-        CALLS;
+        CALLS,
+        PORT;
 
         private Set<String> parameters() {
             return switch (this) {
-                case CALLS -> Set.of();
+                case CALLS, PORT -> Set.of();
                 case LOGS -> Set.of("cluster", "task", "container", "follow", "tail", "since", "timestamps");
                 case EXEC -> Set.of("cluster", "task", "container", "command", "tty", "columns", "rows");
             };

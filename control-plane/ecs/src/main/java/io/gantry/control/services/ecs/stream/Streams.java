@@ -272,6 +272,7 @@ public final class Streams implements AutoCloseable {
                     case LOGS -> GantryStreamMessage.LOGS;
                     case EXEC -> GantryStreamMessage.EXEC;
                     case CALLS -> GantryStreamMessage.CALLS;
+                    case PORT -> GantryStreamMessage.PORT;
                 },
                 target.taskArn(),
                 target.container(),

@@ -8,6 +8,7 @@ import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.Reply;
@@ -15,6 +16,7 @@ import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.SecurityGroup;
@@ -82,8 +84,8 @@ public final class TaskInterfaces {
         if (existing != null || validate(tx, new Request(List.of(subnetId), request.groups(), false)) != null) {
             return existing;
         }
-        Subnet subnet = Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId)
-                .model();
+        Resource<Subnet> subnetRow = Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId);
+        Subnet subnet = subnetRow.model();
         IpRange range = request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
         Long privateIp = AddressPools.nextPrivate(tx, subnetId, IpRange.ipv4(subnet.cidrBlock()));
         Long publicIp = range == null ? null : AddressPools.nextPublic(tx, range);
@@ -105,7 +107,8 @@ public final class TaskInterfaces {
                         ? List.of(VpcRows.defaultGroupId(subnet.vpcId()))
                         : request.groups().stream().distinct().toList(),
                 tunnel);
-        if (INTERFACES.put(tx, rowOf(created)) instanceof Reply.Rejection) {
+        if (INTERFACES.put(tx, rowOf(created).withTags(Managed.isVisible(subnetRow) ? Map.of() : Managed.TAGS))
+                instanceof Reply.Rejection) {
             return null;
         }
         Vnis.assign(tx, subnet.vpcId());

@@ -1,7 +1,6 @@
 package io.gantry.control.services.engines.api;
 
 import io.gantry.common.check.Check;
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
@@ -18,10 +17,10 @@ import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.elb.core.BalancerAddresses;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Passwords;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import java.security.SecureRandom;
 import java.util.List;
@@ -138,8 +137,7 @@ public final class ServerRequests {
     /** The number of workers that can run a server. */
     public static long ableWorkers(RequestContext context) {
         return workers(context)
-                .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES)
-                        && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE)))
+                .filter(ServerCopy::canRunOn)
                 .map(Worker::id)
                 .distinct()
                 .count();

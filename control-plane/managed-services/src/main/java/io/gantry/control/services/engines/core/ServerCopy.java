@@ -1,6 +1,7 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.common.model.ManagedTasks;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -13,6 +14,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,12 @@ public record ServerCopy(State state, String serverId, int number) {
 
     public static Map<String, String> architectureTags(@Nullable String architecture) {
         return architecture == null ? Map.of() : Map.of(ARCHITECTURE_TAG, architecture);
+    }
+
+    /** Whether a worker has what a member needs. */
+    public static boolean canRunOn(Worker worker) {
+        return worker.attributes().containsKey(InstanceHosts.VOLUMES)
+                && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE));
     }
 
     public ServiceKey key() {
@@ -87,14 +95,22 @@ public record ServerCopy(State state, String serverId, int number) {
     public boolean isLost(long beforeMillis) {
         EbsVolume volume = volume();
         Worker worker = worker();
-        if (volume == null || volume.data().status() == EbsVolume.Status.MISSING) {
-            return true;
-        }
-        return volume.copy() != null
-                && !isShared()
-                && (worker == null
-                        || worker.status() == Worker.Status.INACTIVE
-                        || (worker.lost() && worker.lostAtMillis() <= beforeMillis));
+        return volume == null
+                || volume.data().status() == EbsVolume.Status.MISSING
+                || isDeregistered()
+                || (worker != null && !isShared() && worker.lost() && worker.lostAtMillis() <= beforeMillis);
+    }
+
+    /** Whether its data is on the disk of a worker that was deregistered. */
+    public boolean isDeregistered() {
+        Worker worker = worker();
+        return !isEmpty() && !isShared() && (worker == null || worker.status() == Worker.Status.INACTIVE);
+    }
+
+    /** Whether its volume has never been on a worker. */
+    public boolean isEmpty() {
+        EbsVolume volume = volume();
+        return volume == null || (volume.copy() == null && !isShared());
     }
 
     /** What is wrong with its volume in Ceph; null if nothing is known. */

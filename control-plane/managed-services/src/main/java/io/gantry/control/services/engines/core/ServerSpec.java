@@ -159,6 +159,11 @@ public record ServerSpec(
         return version.engine() == Engine.VALKEY;
     }
 
+    /** Whether it holds the messages of SQS. */
+    public boolean holdsQueues() {
+        return owner.startsWith("sqs.");
+    }
+
     /** Those of the owner's tags that apply to its volumes. */
     public Map<String, String> volumeTags() {
         String storage = ownerTags.get(VolumeStorage.TAG);

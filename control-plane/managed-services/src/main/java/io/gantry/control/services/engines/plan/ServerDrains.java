@@ -53,7 +53,9 @@ public record ServerDrains(List<ServerOwner> owners) {
     /** What users call a member of a server, such as {@code the standby of database shop}. */
     public static String nameOf(ServerView view, ServiceKey member) {
         String owner = view.spec().owner();
-        String name = (view.spec().isCache() ? "cache " : "database ") + owner.substring(owner.lastIndexOf(':') + 1);
+        String name = view.spec().holdsQueues()
+                ? "the queues' engine"
+                : (view.spec().isCache() ? "cache " : "database ") + owner.substring(owner.lastIndexOf(':') + 1);
         return view.primary().key().equals(member)
                 ? name
                 : (view.spec().isCache() ? "a replica of " : "the standby of ") + name;
@@ -81,7 +83,9 @@ public record ServerDrains(List<ServerOwner> owners) {
     /** The commands of the controller if every standby that runs is in sync, for a dry run. */
     public List<Command> simulate(State state, LongSupplier deployment) {
         return views(state)
-                .filter(view -> view.row() != null && view.spec().recovery() == ServerSpec.Recovery.STANDBY)
+                .filter(view -> view.row() != null
+                        && (view.spec().recovery() == ServerSpec.Recovery.STANDBY
+                                || view.spec().holdsQueues()))
                 .flatMap(view -> simulate(view, deployment))
                 .toList();
     }
@@ -89,6 +93,13 @@ public record ServerDrains(List<ServerOwner> owners) {
     private static Stream<Command> simulate(ServerView view, LongSupplier deployment) {
         Resource<Server> row = Check.present(view.row(), "row");
         Task standby = view.standby().task();
+        if (view.spec().recovery() != ServerSpec.Recovery.STANDBY
+                && view.standby().service() != null) {
+            return Stream.concat(
+                    Stream.of(new ResourceCommands.PutResource(
+                            row.withModel(row.model().with(row.model().roles().withStandby(0))))),
+                    ServerCopyPlans.retire(view.standby()).stream());
+        }
         if (wantsHandover(view) && standby != null && standby.wanted() && standby.last() == Task.Status.RUNNING) {
             return Stream.of(new ResourceCommands.PutResource(
                     row.withModel(row.model().with(row.model().roles().promoted()))));

@@ -100,7 +100,7 @@ public final class Supervision {
         boolean forced = spec.intent().failovers() > server.failovers();
         Task standbyTask = view.standby().task();
         Roles next;
-        if (forced && view.primary().isLost(0)) {
+        if ((forced || spec.holdsQueues()) && view.primary().isLost(0)) {
             next = Failover.rescue(roles, seen);
         } else if (standbyTask != null
                 && !standbyTask.wanted()
@@ -114,7 +114,7 @@ public final class Supervision {
                     seen,
                     spec.recovery() == ServerSpec.Recovery.STANDBY,
                     forced || ServerDrains.wantsHandover(view),
-                    view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
+                    view.standby().isLost(nowMillis - (spec.holdsQueues() ? 0 : STANDBY_REPLACEMENT_MILLIS))
                             || (standbyHost != null
                                     && standbyHost.equals(view.primary().worker())));
         }

@@ -9,22 +9,29 @@ import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.metric.MetricRecorder;
+import io.gantry.control.aws.metric.Statistics;
+import io.gantry.control.services.sqs.access.QueueAccess;
+import io.gantry.control.services.sqs.access.Queues;
+import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
-import io.gantry.control.services.sqs.engine.EngineQueue;
-import io.gantry.control.services.sqs.engine.Messages;
-import io.gantry.control.services.sqs.engine.QueueEngine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequest;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchResponse;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchResultEntry;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityRequest;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityResponse;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchResponse;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchResultEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageResponse;
 import software.amazon.awssdk.services.sqs.model.Message;
@@ -37,24 +44,22 @@ import software.amazon.awssdk.services.sqs.model.SendMessageRequest;
 import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 
 /** Serves messages. A single message goes to the engine as a batch of one. */
-public record MessageApi(QueueEngine engine) {
+public record MessageApi(Queues queues) {
     public void declare(ServiceApi service) {
         data(service.read(SendMessageRequest.class, this::send)).sensitive("MessageBody", "MessageAttributes");
         data(service.read(
                         SendMessageBatchRequest.class, (context, request) -> send(context, request, request.entries())))
                 .sensitive("Entries");
         data(service.read(DeleteMessageRequest.class, (context, request) -> {
-            requireSuccess(open(context, request)
-                    .delete(List.of(DeleteMessageBatchRequestEntry.builder()
-                            .id("0")
-                            .receiptHandle(request.receiptHandle())
-                            .build()))
-                    .failed());
+            var entry = DeleteMessageBatchRequestEntry.builder()
+                    .id("0")
+                    .receiptHandle(request.receiptHandle())
+                    .build();
+            requireSuccess(delete(context, request, List.of(entry)).failed());
             return DeleteMessageResponse.builder().build();
         }));
         data(service.read(
-                DeleteMessageBatchRequest.class,
-                (context, request) -> open(context, request).delete(request.entries())));
+                DeleteMessageBatchRequest.class, (context, request) -> delete(context, request, request.entries())));
         data(service.read(ChangeMessageVisibilityRequest.class, (context, request) -> {
             requireSuccess(changeVisibility(
                             context,
@@ -68,7 +73,7 @@ public record MessageApi(QueueEngine engine) {
         data(service.read(
                 ChangeMessageVisibilityBatchRequest.class,
                 (context, request) -> changeVisibility(context, request, request.entries())));
-        service.read(ReceiveMessageRequest.class, this::receive).on(QUEUE).withoutEffect("ReceiveRequestAttemptId");
+        service.read(ReceiveMessageRequest.class, this::receive).on(QUEUE);
     }
 
     private static <Q extends SdkPojo> Operation<Q> data(Operation<Q> operation) {
@@ -78,8 +83,8 @@ public record MessageApi(QueueEngine engine) {
         return operation.on(QUEUE).level(Operation.Level.DATA_WRITE);
     }
 
-    private EngineQueue open(RequestContext context, SdkPojo request) {
-        return engine.open(context.region(), QUEUE.get(context, request), true);
+    private QueueAccess open(RequestContext context, SdkPojo request) {
+        return new QueueAccess(queues, context, QUEUE.get(context, request));
     }
 
     private static void requireSuccess(List<BatchResultErrorEntry> failed) {
@@ -106,7 +111,7 @@ public record MessageApi(QueueEngine engine) {
 
     private SendMessageBatchResponse send(
             RequestContext context, SdkPojo request, List<SendMessageBatchRequestEntry> entries) {
-        EngineQueue queue = open(context, request);
+        QueueAccess queue = open(context, request);
         new ErrorType("BatchRequestTooLong")
                 .unless(
                         entries.size() == 1
@@ -115,29 +120,26 @@ public record MessageApi(QueueEngine engine) {
         new ErrorType(503, "OverLimit")
                 .unless(
                         !queue.row().model().full(),
-                        "The engine's memory is nearly full. Consume or purge messages, or raise the setting sqs-memory.");
+                        "The storage of the queues is nearly full. Consume or purge messages, or raise the setting sqs-storage.");
         var failed = new ArrayList<BatchResultErrorEntry>();
         var valid = new ArrayList<SendMessageBatchRequestEntry>();
         for (var entry : entries) {
             try {
                 MessageRules.validate(queue.row().model(), entry);
-                valid.add(Messages.toEngine(
-                        queue.row().model(),
-                        entry,
-                        context.region().account(),
-                        context.node().clock().nowMillis()));
+                valid.add(entry);
             } catch (AwsServiceException invalid) {
-                failed.add(BatchResultErrorEntry.builder()
-                        .id(entry.id())
-                        .senderFault(true)
-                        .code(invalid.awsErrorDetails().errorCode())
-                        .message(invalid.awsErrorDetails().errorMessage())
-                        .build());
+                failed.add(Messages.failure(
+                        entry.id(),
+                        invalid.awsErrorDetails().errorCode(),
+                        invalid.awsErrorDetails().errorMessage()));
             }
         }
         var sent = valid.isEmpty() ? SendMessageBatchResponse.builder().build() : queue.send(valid);
         failed.addAll(sent.failed());
-        queue.count("NumberOfMessagesSent", sent.successful().size());
+        MetricRecorder metrics = queue.metrics();
+        metrics.count("NumberOfMessagesSent", sent.successful().size());
+        valid.forEach(
+                each -> metrics.record("SentMessageSize", StandardUnit.BYTES, Statistics.of(Messages.size(each))));
         return SendMessageBatchResponse.builder()
                 .successful(sent.successful().stream()
                         .map(each -> each.copy(it -> it.md5OfMessageSystemAttributes(null)))
@@ -146,11 +148,37 @@ public record MessageApi(QueueEngine engine) {
                 .build();
     }
 
+    private DeleteMessageBatchResponse delete(
+            RequestContext context, SdkPojo request, List<DeleteMessageBatchRequestEntry> entries) {
+        QueueAccess queue = open(context, request);
+        List<BatchResultErrorEntry> failed = queue.delete(entries);
+        queue.metrics().count("NumberOfMessagesDeleted", entries.size() - failed.size());
+        return DeleteMessageBatchResponse.builder()
+                .failed(failed)
+                .successful(without(failed, entries.stream().map(DeleteMessageBatchRequestEntry::id))
+                        .map(id ->
+                                DeleteMessageBatchResultEntry.builder().id(id).build())
+                        .toList())
+                .build();
+    }
+
     private ChangeMessageVisibilityBatchResponse changeVisibility(
             RequestContext context, SdkPojo request, List<ChangeMessageVisibilityBatchRequestEntry> entries) {
-        return open(context, request)
+        List<BatchResultErrorEntry> failed = open(context, request)
                 .changeVisibility(
                         entries.stream().map(MessageApi::withValidTimeout).toList());
+        return ChangeMessageVisibilityBatchResponse.builder()
+                .failed(failed)
+                .successful(without(failed, entries.stream().map(ChangeMessageVisibilityBatchRequestEntry::id))
+                        .map(id -> ChangeMessageVisibilityBatchResultEntry.builder()
+                                .id(id)
+                                .build())
+                        .toList())
+                .build();
+    }
+
+    private static Stream<String> without(List<BatchResultErrorEntry> failed, Stream<String> ids) {
+        return ids.filter(id -> failed.stream().noneMatch(error -> error.id().equals(id)));
     }
 
     private static ChangeMessageVisibilityBatchRequestEntry withValidTimeout(
@@ -160,7 +188,7 @@ public record MessageApi(QueueEngine engine) {
     }
 
     private SdkPojo receive(RequestContext context, ReceiveMessageRequest request) {
-        EngineQueue queue = open(context, request);
+        QueueAccess queue = open(context, request);
         QueueRow row = queue.row().model();
         List<Message> messages = queue.receive(
                 MessageRules.range("MaxNumberOfMessages", request.maxNumberOfMessages(), 1, 1, MessageRules.MAX_BATCH),
@@ -175,10 +203,12 @@ public record MessageApi(QueueEngine engine) {
                         request.waitTimeSeconds(),
                         row.number("ReceiveMessageWaitTimeSeconds"),
                         0,
-                        20));
-        queue.count(
-                messages.isEmpty() ? "NumberOfEmptyReceives" : "NumberOfMessagesReceived",
-                Math.max(1, messages.size()));
+                        20),
+                MessageRules.attemptId(request.receiveRequestAttemptId()));
+        queue.metrics()
+                .count(
+                        messages.isEmpty() ? "NumberOfEmptyReceives" : "NumberOfMessagesReceived",
+                        Math.max(1, messages.size()));
         List<String> system = RequestMembers.texts(request, "AttributeNames", "MessageSystemAttributeNames");
         List<String> own = RequestMembers.texts(request, "MessageAttributeNames");
         return ReceiveMessageResponse.builder()

@@ -4,8 +4,8 @@ import static io.gantry.control.services.sqs.api.QueueApi.INVALID;
 
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
-import io.gantry.control.services.sqs.engine.Messages;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -16,7 +16,7 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
-/** Validates messages and batches. The engine validates the rest, such as the types of attributes. */
+/** Validates messages and batches. */
 final class MessageRules {
     static final int MAX_BATCH = 10;
     static final int MAX_BYTES = 1 << 20;
@@ -24,6 +24,8 @@ final class MessageRules {
     private static final ErrorType MISSING = new ErrorType("MissingParameter");
     private static final Pattern ENTRY_ID = Pattern.compile("[\\w-]{1,80}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{1,128}");
+
+    private static final Pattern NUMBER = Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]{1,3})?");
 
     private MessageRules() {}
 
@@ -34,6 +36,13 @@ final class MessageRules {
                     .formatted(value, name, min, max));
         }
         return value;
+    }
+
+    static @Nullable String attemptId(@Nullable String given) {
+        INVALID.unless(
+                given == null || TOKEN.matcher(given).matches(),
+                "ReceiveRequestAttemptId has 1 to 128 letters, digits and punctuation marks.");
+        return given;
     }
 
     static void validateBatch(SdkPojo request) {
@@ -94,7 +103,9 @@ final class MessageRules {
     private static boolean isValidAttribute(String name, MessageAttributeValue value) {
         return name.matches("[\\w.-]{1,256}")
                 && value.dataType().matches(value.binaryValue() != null ? "Binary(\\..+)?" : "(String|Number)(\\..+)?")
-                && Messages.bytes(value).length > 0;
+                && Messages.bytes(value).length > 0
+                && (!value.dataType().startsWith("Number")
+                        || NUMBER.matcher(value.stringValue()).matches());
     }
 
     private static boolean isAllowed(int c) {

@@ -13,10 +13,11 @@ import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.sqs.access.QueueAccess;
+import io.gantry.control.services.sqs.access.Queues;
+import io.gantry.control.services.sqs.core.Depth;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
-import io.gantry.control.services.sqs.engine.EngineQueue;
-import io.gantry.control.services.sqs.engine.QueueEngine;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Serves queues. A URL names its queue by its path alone. */
-public record QueueApi(QueueEngine engine) {
+public record QueueApi(Queues queues) {
     static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
     private static final Paging PAGING = new Paging(1_000, INVALID);
     private static final Pattern ADDRESS = Pattern.compile("(?:(?:https?://[^/]*)?/(\\d{12})/)?([\\w.-]{1,80})/?");
@@ -91,12 +92,10 @@ public record QueueApi(QueueEngine engine) {
 
     private static ListDeadLetterSourceQueuesResponse listDeadLetterSources(
             RequestContext context, ListDeadLetterSourceQueuesRequest request) {
-        String suffix = ':' + QUEUE.get(context, request).id();
         var page = urls(
                 context,
                 request,
-                QUEUES.list(context.state(), "")
-                        .filter(row -> row.model().deadLetterArn().endsWith(suffix)));
+                SqsState.sourcesOf(context.state(), QUEUE.get(context, request).id()));
         return ListDeadLetterSourceQueuesResponse.builder()
                 .queueUrls(List.copyOf(page.queueUrls()))
                 .nextToken(page.nextToken())
@@ -240,10 +239,13 @@ public record QueueApi(QueueEngine engine) {
                 Long.toString(row.createdAtMillis() / 1_000),
                 "LastModifiedTimestamp",
                 Long.toString(row.model().modifiedAtMillis() / 1_000)));
-        boolean counted = !Collections.disjoint(names, EngineQueue.COUNTS);
+        boolean counted = !Collections.disjoint(names, Depth.ATTRIBUTES);
         if (counted || names.contains("All")) {
             try {
-                engine.open(context.region(), row, counted).attributes().forEach(values::putIfAbsent);
+                new QueueAccess(queues, context, row)
+                        .depth(counted)
+                        .attributes()
+                        .forEach((name, count) -> values.put(name, count.toString()));
             } catch (AwsServiceException unavailable) {
                 // Tools that manage a queue ask for all attributes, and must work without the
                 // engine.

@@ -1,235 +1,174 @@
 package io.gantry.control.services.sqs.controller;
 
-import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.RegionLoop.Scope;
+import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.aws.metric.Statistics;
-import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
-import io.gantry.control.services.ecs.core.command.TaskCommand;
-import io.gantry.control.services.engines.client.EngineSettings;
-import io.gantry.control.services.sqs.core.Backlog;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.sqs.access.Queues;
+import io.gantry.control.services.sqs.core.Depth;
+import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
-import io.gantry.control.services.sqs.engine.EngineQueue;
-import io.gantry.control.services.sqs.engine.EngineTask;
-import io.gantry.control.services.sqs.engine.Messages;
-import io.gantry.control.services.sqs.engine.QueueEngine;
+import io.gantry.control.services.sqs.elasticmq.AgeEstimates;
+import io.gantry.control.services.sqs.elasticmq.EngineQueue;
+import io.gantry.control.services.sqs.elasticmq.EngineTask;
+import io.gantry.control.services.sqs.postgres.StoreContents;
+import io.gantry.control.services.sqs.postgres.StoreContents.Measurement;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.cloudwatch.model.Dimension;
-import software.amazon.awssdk.services.cloudwatch.model.Metric;
-import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
-import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
- * Measures the queues of one account and region, removes what has expired, and protects the engine that Gantry runs.
+ * Measures the queues of one account and region, removes what has expired, and stops sends to the large ones when the
+ * storage is nearly full.
  */
-public final class QueueMonitor implements RegionLoop.Step {
-    private static final Logger log = LoggerFactory.getLogger(QueueMonitor.class);
-    private static final Duration PERIOD = Duration.ofSeconds(5);
-    private static final long MINUTE_MILLIS = 60_000;
-    private static final int MAX_FAILED_PROBES = 3;
+public final class QueueMonitor implements BlockingStep {
+    public static final Duration PERIOD = Duration.ofSeconds(5);
 
-    private record Estimate(Backlog backlog, long depth, long atMillis) {}
+    private static final Headroom.Kind STORAGE = new Headroom.Kind(
+            "queue_storage",
+            Headroom.Unit.BYTES,
+            "The storage of the queues",
+            "consume or purge messages, or raise the setting sqs-storage.");
+    private static final long MAX_DELETING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CLEAN_UP_MILLIS = 10_000;
 
-    private final QueueEngine engine;
-    private final EngineSettings settings;
-    private final Map<String, Estimate> estimates = new HashMap<>();
-    private long probedAtMillis;
-    private int failedProbes;
+    /** A call that is in progress can still add to a retired queue. */
+    private static final long MIN_RETIRED_MILLIS = 120_000;
 
-    private QueueMonitor(QueueEngine engine, EngineSettings settings) {
-        this.engine = engine;
-        this.settings = settings;
-    }
+    /** Retains nothing, even if the store's clock has gone back. */
+    private static final int NO_RETENTION = -86_400;
 
-    public static Controller controller(NodeContext node, QueueEngine engine, EngineSettings settings) {
-        return new RegionLoop(
-                node,
-                new RegionLoop.Job(
-                        node.loops().leader(),
-                        PERIOD,
-                        SqsState::isUsed,
-                        false,
-                        () -> new QueueMonitor(engine, settings)));
+    /** What was last measured. */
+    public record Usage(Headroom headroom, long atMillis) {}
+
+    private final Queues queues;
+    private final Map<AccountRegion, Usage> usage;
+    private final AgeEstimates ages = new AgeEstimates();
+    private long cleanedAtMillis;
+
+    public QueueMonitor(Queues queues, Map<AccountRegion, Usage> usage) {
+        this.queues = queues;
+        this.usage = usage;
     }
 
     @Override
-    public CompletableFuture<?> run(Scope scope) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        reconcile(scope, scope.node().clock().nowMillis());
-                    } catch (AwsServiceException unavailable) {
-                        log.atDebug().setCause(unavailable).log("queues were not measured");
-                    }
-                },
-                scope.node().storage().executor());
+    public void reconcile(Scope scope, long nowMillis) {
+        Resource<MessageStore> store = SqsState.store(scope.state());
+        List<Resource<QueueRow>> rows = SqsState.QUEUES.list(scope.state(), "").toList();
+        if (queues.elasticMq().serves(scope.state())) {
+            reconcileElasticMq(scope, rows, nowMillis);
+        } else if (store != null) {
+            reconcileStore(scope, store.model(), rows, nowMillis);
+        }
     }
 
-    private void reconcile(Scope scope, long now) {
-        if (settings.queues() == null && now - probedAtMillis > MINUTE_MILLIS / 2) {
-            probe(scope);
-            probedAtMillis = now;
-        }
+    private void reconcileElasticMq(Scope scope, List<Resource<QueueRow>> rows, long now) {
         for (var retired : SqsState.RETIRED.list(scope.state(), "").toList()) {
-            // Long polls end first, and a call that is still in progress could create it again.
             long age = now - retired.createdAtMillis();
-            if (age > MINUTE_MILLIS / 2
-                    && engine.unnamed(scope.region(), retired.id()).drop()
-                    && age > 2 * MINUTE_MILLIS
-                    && !isRestoring(scope, now)) {
+            ages.forget(retired.id());
+            if (age > MIN_RETIRED_MILLIS / 4
+                    && queues.elasticMq().drop(scope.region(), retired.id())
+                    && age > MIN_RETIRED_MILLIS
+                    && !EngineTask.isRestoring(scope.state(), now)) {
                 var _ = scope.commands().submit(SqsState.RETIRED.deletion(retired.id()));
             }
         }
-        var bytes = new LinkedHashMap<Resource<QueueRow>, Long>();
-        SqsState.QUEUES
-                .list(scope.state(), "")
-                .forEach(row -> bytes.put(
-                        row,
-                        Math.max(
-                                measure(scope, engine.open(scope.region(), row, false), now)
-                                        .bytes(),
-                                lingeringBytes(scope, row, now))));
-        estimates
-                .keySet()
-                .retainAll(bytes.keySet().stream()
-                        .map(row -> row.model().engineName())
-                        .collect(Collectors.toSet()));
-        long limit = settings.queues() == null ? ((long) settings.queueMemoryMib() << 20) / 5 : Long.MAX_VALUE;
-        boolean scarce = bytes.values().stream().mapToLong(Long::longValue).sum() > limit;
-        bytes.forEach((row, held) -> {
-            QueueRow queue = row.model();
-            if (queue.full() != (scarce && held > limit / 4 / bytes.size())) {
-                var _ = scope.commands()
-                        .submit(new ResourceCommands.PutResource(row.withModel(new QueueRow(
-                                queue.engineName(), queue.attributes(), queue.modifiedAtMillis(), !queue.full()))));
+        for (Resource<QueueRow> row : rows) {
+            EngineQueue queue = queues.elasticMq().open(scope.region(), row, false);
+            Depth depth = queue.depth();
+            record(scope, row, depth, ages.ageMillis(scope, queue, depth.total(), now));
+            setFull(scope, row, false);
+        }
+    }
+
+    private void reconcileStore(Scope scope, MessageStore store, List<Resource<QueueRow>> rows, long now) {
+        var contents = new StoreContents(queues.database(), scope.region());
+        var retired = SqsState.RETIRED.list(scope.state(), "").toList();
+        List<Measurement> measured = contents.measure(
+                Stream.concat(
+                                rows.stream().map(row -> row.model().engineName()),
+                                retired.stream().map(Resource::id))
+                        .toList(),
+                false);
+        long used = measured.stream().mapToLong(Measurement::bytes).sum();
+        usage.put(
+                scope.region(),
+                new Usage(
+                        Headroom.ofLimit(STORAGE, "", used, store.capacityBytes())
+                                .in(scope.region()),
+                        now));
+        long end = System.nanoTime() + MAX_DELETING_NANOS;
+        for (int i = 0; i < rows.size(); i++) {
+            Resource<QueueRow> row = rows.get(i);
+            Measurement queue = measured.get(i);
+            setFull(scope, row, isFull(queue.bytes(), used, store.capacityBytes(), rows.size()));
+            record(
+                    scope,
+                    row,
+                    store.migration() == null ? queue.depth() : withElasticMq(scope, row, queue.depth()),
+                    queue.ageMillis());
+            if (queue.retainedMillis() > 1_000L * row.model().retentionSeconds()) {
+                expire(contents, row.model().engineName(), row.model().retentionSeconds(), end);
             }
-        });
+        }
+        for (int i = 0; i < retired.size(); i++) {
+            if (measured.get(rows.size() + i).depth().total() > 0) {
+                expire(contents, retired.get(i).id(), NO_RETENTION, end);
+            } else if (now - retired.get(i).createdAtMillis() > MIN_RETIRED_MILLIS) {
+                var _ = scope.commands()
+                        .submit(SqsState.RETIRED.deletion(retired.get(i).id()));
+            }
+        }
+        if (now - cleanedAtMillis >= CLEAN_UP_MILLIS) {
+            contents.cleanUp();
+            cleanedAtMillis = now;
+        }
     }
 
-    /** Replaces an engine that answers, but stores nothing any more. */
-    private void probe(Scope scope) {
+    private Depth withElasticMq(Scope scope, Resource<QueueRow> row, Depth stored) {
         try {
-            engine.probes(scope.region(), 1).drop();
-            engine.requireStorage(scope.region());
-            failedProbes = 0;
-        } catch (AwsServiceException failure) {
-            failedProbes = failure.statusCode() == 500 ? failedProbes + 1 : 0;
+            return stored.plus(
+                    queues.elasticMq().open(scope.region(), row, false).depth());
+        } catch (AwsServiceException unavailable) {
+            return stored;
         }
-        var task = EngineTask.member(scope.state()).task();
-        if (failedProbes >= MAX_FAILED_PROBES && task != null) {
-            failedProbes = 0;
+    }
+
+    /** Above the capacity, the small queues can together use another quarter of it. */
+    private static boolean isFull(long bytes, long used, long capacity, int numberOfQueues) {
+        return used > capacity && bytes > capacity / 4 / numberOfQueues;
+    }
+
+    private static void expire(StoreContents contents, String engineName, int retentionSeconds, long endNanos) {
+        boolean more = true;
+        while (more && System.nanoTime() - endNanos < 0) {
+            more = contents.expire(engineName, retentionSeconds);
+        }
+    }
+
+    private static void setFull(Scope scope, Resource<QueueRow> row, boolean full) {
+        QueueRow queue = row.model();
+        if (queue.full() != full) {
             var _ = scope.commands()
-                    .submit(new TaskCommand.StopTask(
-                            task.id(), "ServiceSchedulerInitiated", "The engine stores no messages."));
+                    .submit(new ResourceCommands.PutResource(row.withModel(
+                            new QueueRow(queue.engineName(), queue.attributes(), queue.modifiedAtMillis(), full))));
         }
     }
 
-    private Backlog measure(Scope scope, EngineQueue queue, long now) {
-        Map<String, String> counts = queue.attributes();
-        counts.forEach((name, value) -> queue.metrics()
-                .gauge(
-                        name.equals(EngineQueue.COUNTS.getFirst()) ? name + "Visible" : name,
-                        Double.parseDouble(value)));
-        long depth = counts.values().stream().mapToLong(Long::parseLong).sum();
-        QueueRow row = queue.row().model();
-        Estimate last = estimates.getOrDefault(row.engineName(), initialEstimate(queue, now, row));
-        long oldest = last.backlog().oldestMillis();
-        // Reading the metrics takes longer for an older backlog, so that is done less often.
-        if (depth == 0
-                ? !isRestoring(scope, now)
-                : depth > last.depth() * 1.1 || now - last.atMillis() > (now - oldest) / 100) {
-            last = new Estimate(
-                    depth == 0
-                            ? new Backlog(now, 0)
-                            : Backlog.of(depth, sent(scope, queue.row().id(), oldest, now), oldest),
-                    depth,
-                    now);
-            estimates.put(row.engineName(), last);
-        }
-        // A receive deletes what has expired. Once it finds a message that has not, that is the
-        // oldest.
-        if (depth > 0 && now - last.backlog().oldestMillis() > row.retentionMillis() + MINUTE_MILLIS) {
-            long bytes = last.backlog().bytes();
-            queue.receive(1, 1, 0)
-                    .forEach(first -> estimates.put(
-                            row.engineName(), new Estimate(new Backlog(Messages.sentAt(first), bytes), depth, now)));
-        }
-        double ageSeconds = depth == 0 ? 0 : Math.floor((now - last.backlog().oldestMillis()) / 1e3);
-        queue.metrics().record("ApproximateAgeOfOldestMessage", StandardUnit.SECONDS, Statistics.of(ageSeconds));
-        return last.backlog();
-    }
-
-    private static Estimate initialEstimate(EngineQueue queue, long now, QueueRow row) {
-        return new Estimate(
-                new Backlog(
-                        Math.max(queue.row().createdAtMillis(), now - row.retentionMillis() - 60 * MINUTE_MILLIS), 0),
-                0,
-                0);
-    }
-
-    /** The engine answers before it has loaded its queues. */
-    private static boolean isRestoring(Scope scope, long now) {
-        var task = EngineTask.member(scope.state()).task();
-        return task != null && now - task.times().createdAt() < 2 * MINUTE_MILLIS;
-    }
-
-    /** The engine keeps a deleted message until its visibility timeout, or its deduplication, has ended. */
-    private static long lingeringBytes(Scope scope, Resource<QueueRow> row, long now) {
-        long millis =
-                row.model().isFifo() ? 5 * MINUTE_MILLIS : 1_000L * row.model().number("VisibilityTimeout");
-        return (long) sent(scope, row.id(), now - millis, now).stream()
-                .mapToDouble(Backlog.Sent::bytes)
-                .sum();
-    }
-
-    private static List<Backlog.Sent> sent(Scope scope, String queue, long fromMillis, long now) {
-        int period = now - fromMillis < 30 * MINUTE_MILLIS ? 5 : now - fromMillis < 1_440 * MINUTE_MILLIS ? 60 : 3_600;
-        var queries = Stream.of("SampleCount", "Sum")
-                .map(statistic -> sentSizeQuery(queue, period, statistic))
-                .toList();
-        List<MetricDataResult> results = scope.node()
-                .metrics()
-                .query(
-                        scope.region(),
-                        queries,
-                        Instant.ofEpochSecond(fromMillis / 1_000 / period * period),
-                        Instant.ofEpochMilli(now).plusSeconds(period))
-                .join();
-        MetricDataResult counts = results.getFirst();
-        List<Double> sums = results.getLast().values();
-        return IntStream.range(0, Math.min(sums.size(), counts.values().size()))
-                .mapToObj(i -> new Backlog.Sent(
-                        counts.timestamps().get(i).toEpochMilli(),
-                        counts.values().get(i),
-                        sums.get(i)))
-                .toList();
-    }
-
-    private static MetricDataQuery sentSizeQuery(String queue, int period, String statistic) {
-        var sentSize = Metric.builder()
-                .namespace("AWS/SQS")
-                .metricName("SentMessageSize")
-                .dimensions(Dimension.builder().name("QueueName").value(queue).build())
-                .build();
-        return MetricDataQuery.builder()
-                .id("m" + statistic)
-                .metricStat(stat -> stat.stat(statistic).period(period).metric(sentSize))
-                .build();
+    private void record(Scope scope, Resource<QueueRow> row, Depth depth, long ageMillis) {
+        MetricRecorder metrics = queues.metrics(scope.region(), row.id());
+        metrics.gauge("ApproximateNumberOfMessagesVisible", (double) depth.visible());
+        metrics.gauge("ApproximateNumberOfMessagesNotVisible", (double) depth.inFlight());
+        metrics.gauge("ApproximateNumberOfMessagesDelayed", (double) depth.delayed());
+        metrics.record(
+                "ApproximateAgeOfOldestMessage", StandardUnit.SECONDS, Statistics.of(Math.floor(ageMillis / 1e3)));
     }
 }

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 /**
  * A queue.
  *
- * @param engineName unique among all accounts, and new after each purge, which the engine would not store
+ * @param engineName unique among all accounts, and new after each purge
  * @param attributes valid, and with their defaults
- * @param full whether sends are rejected, because the engine's memory is running out
+ * @param full whether sends are rejected, because the storage is running out
  */
 public record QueueRow(String engineName, Map<String, String> attributes, long modifiedAtMillis, boolean full) {
     /** The normalized form of a RedrivePolicy. */
@@ -45,7 +45,12 @@ public record QueueRow(String engineName, Map<String, String> attributes, long m
                 .map(match -> match.group(group));
     }
 
-    public long retentionMillis() {
-        return 1_000L * number("MessageRetentionPeriod");
+    public int retentionSeconds() {
+        return number("MessageRetentionPeriod");
+    }
+
+    /** What a FIFO message has in common with its duplicates. */
+    public String deduplicationKey(String groupId, String deduplicationId) {
+        return "queue".equals(attributes.get("DeduplicationScope")) ? deduplicationId : groupId + ' ' + deduplicationId;
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.sqs.core;
 
+import io.gantry.common.model.Arn;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -8,10 +9,16 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.View;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Declares the rows of SQS. */
 public final class SqsState {
+    /** The feature level of message stores and move tasks. */
+    public static final int LEVEL = 4;
+
+    private static final String CURRENT = "current";
+
     /** A queue of the engine that is to be deleted, after a deletion or purge. */
     public record RetiredQueue(String engineName) {}
 
@@ -27,11 +34,48 @@ public final class SqsState {
             .quota(10_000, "OverLimit")
             .build();
 
+    public static final ResourceType<MessageStore> STORES = ResourceType.of(
+                    "sqs.stores", MessageStore.class, "The store", "AlreadyExists")
+            .uniqueName(store -> store.phase() == MessageStore.Phase.DELETED ? null : CURRENT)
+            .build();
+    public static final ResourceType<MoveTask> MOVE_TASKS = ResourceType.of(
+                    "sqs.moveTasks",
+                    MoveTask.class,
+                    _ -> new Reply.Rejected("ResourceNotFoundException", "Task does not exist."))
+            .uniqueName(task -> task.isActive() ? task.sourceEngineName() : null)
+            .duplicate(
+                    _ -> new Reply.Rejected(
+                            "UnsupportedOperation",
+                            "There is already a task running. Only one active task is allowed for a source queue at a given time."))
+            .quota(10_000, "OverLimit")
+            .build();
+
     private SqsState() {}
 
     public static void declare(Schema.Builder schema) {
         QUEUES.declare(schema);
         RETIRED.declare(schema);
+        STORES.declare(schema);
+        MOVE_TASKS.declare(schema);
+    }
+
+    /** The store that is not being deleted, if any. */
+    public static @Nullable Resource<MessageStore> store(View view) {
+        return STORES.findByName(view, CURRENT);
+    }
+
+    /** The queue that an ARN ends with, if that exists. */
+    public static @Nullable Resource<QueueRow> queueOf(View view, String arn) {
+        return QUEUES.find(view, arn.substring(arn.lastIndexOf(':') + 1));
+    }
+
+    /** The queues whose dead-letter queue has a name. */
+    public static Stream<Resource<QueueRow>> sourcesOf(View view, String name) {
+        return QUEUES.list(view, "").filter(row -> row.model().deadLetterArn().endsWith(':' + name));
+    }
+
+    public static String arn(AccountRegion region, String name) {
+        return new Arn("sqs", region.region(), region.account(), name).toString();
     }
 
     public static Command retirement(QueueRow queue) {
@@ -43,13 +87,15 @@ public final class SqsState {
     }
 
     public static boolean isUsed(View view) {
-        return hasQueues(view) || view.get(RETIRED.table()).size() > 0;
+        return hasQueues(view)
+                || view.get(RETIRED.table()).size() > 0
+                || view.get(STORES.table()).size() > 0;
     }
 
-    /** Null if it has none, or that was deleted. */
+    /** Null if it has none, or that was deleted or is full. */
     public static @Nullable Resource<QueueRow> deadLetterQueue(View view, QueueRow queue) {
-        String arn = queue.deadLetterArn();
-        return QUEUES.find(view, arn.substring(arn.lastIndexOf(':') + 1));
+        Resource<QueueRow> target = queueOf(view, queue.deadLetterArn());
+        return target == null || target.model().full() ? null : target;
     }
 
     /** Some SDKs call the URL's host, so that is the address at which tasks reach the API. */

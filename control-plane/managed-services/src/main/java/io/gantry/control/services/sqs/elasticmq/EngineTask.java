@@ -1,10 +1,8 @@
-package io.gantry.control.services.sqs.engine;
+package io.gantry.control.services.sqs.elasticmq;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.ManagedTasks;
-import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.RegionLoop;
-import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
@@ -19,13 +17,11 @@ import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.plan.ServerCopyPlans;
+import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.SqsState;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
@@ -33,14 +29,15 @@ import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /**
- * Runs ElasticMQ for an account and region while that has queues. Its container has no network, so only its worker
- * reaches it.
+ * Runs ElasticMQ for an account and region until its messages have moved to PostgreSQL. Its container has no network,
+ * so only its worker reaches it.
  */
 public final class EngineTask {
     private static final String FAMILY = "sqs";
     private static final String VOLUME = "data";
     private static final String DIGEST_LABEL = "gantry.queues";
     private static final int VOLUME_GIB = 20;
+    private static final long RESTORE_MILLIS = 120_000;
 
     /**
      * Without WRITE_DELAY, a kill loses messages. After an error, a restarted storage actor would acknowledge messages
@@ -59,30 +56,35 @@ public final class EngineTask {
         return new ServerCopy(state, FAMILY + '-' + region.account() + '-' + region.region(), 1);
     }
 
-    public static Controller controller(NodeContext node, EngineSettings settings) {
-        return new RegionLoop(
-                node,
-                new RegionLoop.Job(
-                        node.loops().leader(),
-                        Duration.ofMillis(500),
-                        state -> settings.queues() == null && SqsState.isUsed(state),
-                        false,
-                        () -> scope ->
-                                CompletableFuture.allOf(plan(scope.state(), settings, node.ids()::deployment).stream()
-                                        .map(scope.commands()::submit)
-                                        .toArray(CompletableFuture<?>[]::new))));
+    public static boolean exists(State state) {
+        ServerCopy member = member(state);
+        return member.service() != null || member.volume() != null;
     }
 
-    private static List<Command> plan(State state, EngineSettings settings, LongSupplier deployment) {
+    /** Nodes of release 0.3.0 know no other engine. */
+    static boolean isWanted(State state) {
+        Resource<MessageStore> store = SqsState.store(state);
+        return store != null ? store.model().migration() != null : state.level() < SqsState.LEVEL || exists(state);
+    }
+
+    /** The engine answers before it has loaded its queues. */
+    public static boolean isRestoring(State state, long nowMillis) {
+        var task = member(state).task();
+        return task != null && nowMillis - task.times().createdAt() < RESTORE_MILLIS;
+    }
+
+    public static List<Command> plan(State state, EngineSettings settings, LongSupplier deployment) {
         ServerCopy member = member(state);
         ClusterState ecs = ClusterState.of(state);
         List<TaskDefinitionRow> definitions = ecs.revisionsOf(ManagedTasks.PREFIX + FAMILY).stream()
                 .filter(TaskDefinitionRow::active)
                 .toList();
-        if (!SqsState.hasQueues(state)) {
-            return member.service() != null || member.volume() != null
+        if (!SqsState.hasQueues(state) || !isWanted(state)) {
+            return exists(state)
                     ? ServerCopyPlans.retire(member)
-                    : cleanUp(state, definitions);
+                    : definitions.stream()
+                            .map(row -> ManagedServices.delete(row.key()))
+                            .toList();
         }
         if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
             return List.of(ManagedServices.createCluster());
@@ -119,13 +121,6 @@ public final class EngineTask {
         }
         return List.of(new ServiceCommand.CreateService(
                 member.key(), spec, 1, ServerCopyPlans.tags(member), key, deployment.getAsLong(), null, ""));
-    }
-
-    private static List<Command> cleanUp(State state, List<TaskDefinitionRow> definitions) {
-        return Stream.concat(
-                        definitions.stream().map(row -> ManagedServices.delete(row.key())),
-                        SqsState.RETIRED.list(state, "").map(row -> SqsState.RETIRED.deletion(row.id())))
-                .toList();
     }
 
     private static ServiceVolumeConfiguration volumeConfiguration() {

@@ -1,4 +1,4 @@
-package io.gantry.control.services.sqs.engine;
+package io.gantry.control.services.sqs.elasticmq;
 
 import io.gantry.common.stream.CallFrame;
 import io.gantry.common.wire.Api;
@@ -7,18 +7,20 @@ import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineReply;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.ServerCopy;
+import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.core.SqsState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -43,23 +45,18 @@ public final class QueueEngine {
         return new EngineQueue(this, region, row, waits);
     }
 
-    /** A queue of the engine that has no row. */
-    public EngineQueue unnamed(AccountRegion region, String engineName) {
-        return open(region, Resource.of("", new QueueRow(engineName, Map.of(), 0, false)), false);
+    /** Deletes a queue that has no row any more; returns whether it is gone. */
+    public boolean drop(AccountRegion region, String engineName) {
+        return open(region, Resource.of("", new QueueRow(engineName, Map.of(), 0, false)), false)
+                .drop();
     }
 
-    /** Three queues take the probes in turn, a minute each, so that one can be dropped while unused. */
-    public EngineQueue probes(AccountRegion region, int minutesAhead) {
-        return unnamed(
-                region,
-                "gantry-probe-" + (TimeUnit.MILLISECONDS.toMinutes(node.clock().nowMillis()) + minutesAhead) % 3);
-    }
-
-    /** Throws unless the engine that Gantry runs stores a message. */
-    public void requireStorage(AccountRegion region) {
-        if (external == null) {
-            probes(region, 0).sendProbe();
-        }
+    /** Whether it holds the messages of an account and region, and gets all calls. */
+    public boolean serves(State state) {
+        Resource<MessageStore> store = SqsState.store(state);
+        return store != null
+                ? store.model().phase() == MessageStore.Phase.PREPARING
+                : external != null || EngineTask.isWanted(state);
     }
 
     EngineReply call(AccountRegion region, SdkPojo request, boolean waits) {

@@ -1,13 +1,12 @@
-package io.gantry.control.services.sqs.engine;
+package io.gantry.control.services.sqs.elasticmq;
 
-import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.metric.MetricRecorder;
-import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.engines.client.EngineReply;
+import io.gantry.control.services.sqs.core.Depth;
+import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
 import java.util.HashMap;
@@ -15,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.core.SdkPojo;
-import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequest;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
@@ -26,7 +23,6 @@ import software.amazon.awssdk.services.sqs.model.CreateQueueRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchResponse;
-import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchResultEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteQueueRequest;
 import software.amazon.awssdk.services.sqs.model.GetQueueAttributesRequest;
@@ -48,13 +44,13 @@ import software.amazon.awssdk.services.sqs.model.SetQueueAttributesResponse;
  * has no retention, and its own move is not safe against a kill.
  */
 public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<QueueRow> row, boolean waits) {
-    public static final List<String> COUNTS = List.of(
-            "ApproximateNumberOfMessages",
-            "ApproximateNumberOfMessagesNotVisible",
-            "ApproximateNumberOfMessagesDelayed");
     private static final Set<String> MISSING = Set.of("QueueDoesNotExist", "NonExistentQueue");
     private static final Pattern RECEIPT = Pattern.compile("[0-9a-f-]{36}#[0-9a-f-]{36}");
     private static final long MAX_DISCARD_MILLIS = 2_000;
+
+    public static boolean isReceipt(String handle) {
+        return RECEIPT.matcher(handle).matches();
+    }
 
     private String url() {
         return "http://localhost/000000000000/" + row.model().engineName();
@@ -90,14 +86,14 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
     }
 
     /** Whether it is gone. */
-    public boolean drop() {
+    boolean drop() {
         EngineReply reply =
                 engine.call(region, DeleteQueueRequest.builder().queueUrl(url()).build(), waits);
         return reply.status() == 200 || MISSING.contains(reply.errorCode());
     }
 
-    /** Its {@link #COUNTS}. Also brings its delay up to date. */
-    public Map<String, String> attributes() {
+    /** Also brings its delay up to date. */
+    public Depth depth() {
         var values = new HashMap<>(call(
                         GetQueueAttributesRequest.builder()
                                 .queueUrl(url())
@@ -113,32 +109,31 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
                             .build(),
                     SetQueueAttributesResponse.class);
         }
-        values.keySet().retainAll(COUNTS);
-        return values;
+        List<Long> counts = Depth.ATTRIBUTES.stream()
+                .map(name -> Long.valueOf(values.getOrDefault(name, "0")))
+                .toList();
+        return new Depth(counts.get(0), counts.get(1), counts.get(2));
     }
 
+    /** Takes valid messages. */
     public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
-        var sent = row.model().isFifo()
-                ? sendInOrder(entries)
+        return store(entries.stream()
+                .map(each -> EngineMessages.toEngine(row.model(), each, region.account(), now()))
+                .toList());
+    }
+
+    /** The engine stores the entries of a batch in any order. */
+    private SendMessageBatchResponse store(List<SendMessageBatchRequestEntry> entries) {
+        return row.model().isFifo()
+                ? SendMessageBatchResponse.builder()
+                        .successful(entries.stream().map(this::sendOne).toList())
+                        .build()
                 : call(
                         SendMessageBatchRequest.builder()
                                 .queueUrl(url())
                                 .entries(entries)
                                 .build(),
                         SendMessageBatchResponse.class);
-        entries.forEach(
-                each -> metrics().record("SentMessageSize", StandardUnit.BYTES, Statistics.of(Messages.size(each))));
-        return sent;
-    }
-
-    /**
-     * The engine stores the entries of a batch in any order. It also acknowledges a duplicate whose original it failed
-     * to store, which a further write rules out.
-     */
-    private SendMessageBatchResponse sendInOrder(List<SendMessageBatchRequestEntry> entries) {
-        var sent = entries.stream().map(this::sendOne).toList();
-        engine.requireStorage(region);
-        return SendMessageBatchResponse.builder().successful(sent).build();
     }
 
     private SendMessageBatchResultEntry sendOne(SendMessageBatchRequestEntry entry) {
@@ -152,66 +147,50 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
                 .build();
     }
 
-    void sendProbe() {
-        call(SendMessageRequest.builder().queueUrl(url()).messageBody("probe").build(), SendMessageResponse.class);
-    }
-
-    /** As in AWS, an outdated receipt is no error. */
-    public DeleteMessageBatchResponse delete(List<DeleteMessageBatchRequestEntry> entries) {
-        Set<String> wellFormed = entries.stream()
-                .filter(each -> RECEIPT.matcher(each.receiptHandle()).matches())
-                .map(DeleteMessageBatchRequestEntry::id)
-                .collect(Collectors.toSet());
+    /** Returns the entries that failed. As in AWS, an outdated receipt is no error. */
+    public List<BatchResultErrorEntry> delete(List<DeleteMessageBatchRequestEntry> entries) {
         var request = DeleteMessageBatchRequest.builder()
                 .queueUrl(url())
                 .entries(entries)
                 .build();
-        List<BatchResultErrorEntry> failed = call(request, DeleteMessageBatchResponse.class).failed().stream()
-                .filter(each -> !(each.code().equals("ReceiptHandleIsInvalid") && wellFormed.contains(each.id())))
+        return call(request, DeleteMessageBatchResponse.class).failed().stream()
+                .filter(each -> !each.code().equals("ReceiptHandleIsInvalid"))
                 .toList();
-        count("NumberOfMessagesDeleted", entries.size() - failed.size());
-        return DeleteMessageBatchResponse.builder()
-                .failed(failed)
-                .successful(entries.stream()
-                        .filter(each ->
-                                failed.stream().noneMatch(error -> error.id().equals(each.id())))
-                        .map(each -> DeleteMessageBatchResultEntry.builder()
-                                .id(each.id())
-                                .build())
-                        .toList())
+    }
+
+    /** Returns the entries that failed. */
+    public List<BatchResultErrorEntry> changeVisibility(List<ChangeMessageVisibilityBatchRequestEntry> entries) {
+        return call(
+                        ChangeMessageVisibilityBatchRequest.builder()
+                                .queueUrl(url())
+                                .entries(entries)
+                                .build(),
+                        ChangeMessageVisibilityBatchResponse.class)
+                .failed();
+    }
+
+    /** Receives messages with all their attributes, also those that have expired or were received too often. */
+    public List<Message> fetch(int max, int visibilitySeconds, int waitSeconds) {
+        var request = ReceiveMessageRequest.builder()
+                .queueUrl(url())
+                .maxNumberOfMessages(max)
+                .visibilityTimeout(visibilitySeconds)
+                .waitTimeSeconds(waitSeconds)
+                .messageSystemAttributeNamesWithStrings("All")
+                .messageAttributeNames("All")
                 .build();
+        return call(request, ReceiveMessageResponse.class).messages().stream()
+                .map(EngineMessages::fromEngine)
+                .toList();
     }
 
-    public ChangeMessageVisibilityBatchResponse changeVisibility(
-            List<ChangeMessageVisibilityBatchRequestEntry> entries) {
-        var changed = call(
-                ChangeMessageVisibilityBatchRequest.builder()
-                        .queueUrl(url())
-                        .entries(entries)
-                        .build(),
-                ChangeMessageVisibilityBatchResponse.class);
-        return changed.copy(
-                it -> it.failed(List.copyOf(changed.failed())).successful(List.copyOf(changed.successful())));
-    }
-
-    /** The messages have all their attributes. */
     public List<Message> receive(int max, int visibilitySeconds, int waitSeconds) {
-        long end = now() + 1_000L * waitSeconds;
+        long end = now() + MAX_DISCARD_MILLIS;
         while (true) {
-            var request = ReceiveMessageRequest.builder()
-                    .queueUrl(url())
-                    .maxNumberOfMessages(max)
-                    .visibilityTimeout(visibilitySeconds)
-                    .waitTimeSeconds(Math.clamp(Math.ceilDiv(end - now(), 1_000), 0, waitSeconds))
-                    .messageSystemAttributeNamesWithStrings("All")
-                    .messageAttributeNames("All")
-                    .build();
-            List<Message> received = call(request, ReceiveMessageResponse.class).messages();
-            List<Message> kept = received.stream()
-                    .map(Messages::fromEngine)
-                    .filter(each -> !discard(each))
-                    .toList();
-            if (!kept.isEmpty() || received.isEmpty() || now() > end + MAX_DISCARD_MILLIS) {
+            List<Message> received = fetch(max, visibilitySeconds, waitSeconds);
+            List<Message> kept =
+                    received.stream().filter(each -> !discard(each)).toList();
+            if (!kept.isEmpty() || received.isEmpty() || now() > end) {
                 return kept;
             }
         }
@@ -219,18 +198,18 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
 
     /** Deletes a message that has expired, or once its dead-letter queue has it. */
     private boolean discard(Message message) {
-        if (!Messages.isExpired(row.model(), message, now())) {
-            Resource<QueueRow> target = Messages.isExhausted(row.model(), message)
-                    ? SqsState.deadLetterQueue(engine.node.replica().state().in(region), row.model())
+        QueueRow queue = row.model();
+        if (now() - Long.parseLong(Messages.attribute(message, Messages.SENT)) <= 1_000L * queue.retentionSeconds()) {
+            Resource<QueueRow> target = Integer.parseInt(Messages.attribute(message, Messages.RECEIVES))
+                            > queue.maxReceiveCount()
+                    ? SqsState.deadLetterQueue(engine.node.replica().state().in(region), queue)
                     : null;
-            if (target == null || target.model().full()) {
-                return false;
-            }
-            String arn = new Arn("sqs", region.region(), region.account(), row.id()).toString();
-            if (engine.open(region, target, waits)
-                    .send(List.of(Messages.toDeadLetter(message, row.model().isFifo(), arn, now())))
-                    .successful()
-                    .isEmpty()) {
+            if (target == null
+                    || engine.open(region, target, waits)
+                            .store(List.of(EngineMessages.toDeadLetter(
+                                    message, queue.isFifo(), SqsState.arn(region, row.id()), now())))
+                            .successful()
+                            .isEmpty()) {
                 return false;
             }
         }
@@ -242,20 +221,6 @@ public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<Que
                         .build(),
                 waits);
         return true;
-    }
-
-    public void count(String metric, int number) {
-        metrics().count(metric, number);
-    }
-
-    /** A queue without a name has no metrics. */
-    public MetricRecorder metrics() {
-        return new MetricRecorder(
-                engine.node.metrics(),
-                region,
-                "AWS/SQS",
-                now(),
-                row.id().isEmpty() ? List.of() : List.of(List.of("QueueName", row.id())));
     }
 
     private long now() {

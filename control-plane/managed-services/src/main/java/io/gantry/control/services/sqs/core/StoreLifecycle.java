@@ -1,0 +1,218 @@
+package io.gantry.control.services.sqs.core;
+
+import static io.gantry.control.services.sqs.core.SqsState.STORES;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.Resources;
+import io.gantry.control.kernel.resource.Managed;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ec2.core.Ec2Change;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.VpcConfig;
+import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.Intent;
+import io.gantry.control.services.engines.core.Passwords;
+import io.gantry.control.services.engines.core.Server;
+import io.gantry.control.services.engines.core.ServerCopy;
+import io.gantry.control.services.engines.core.ServerOwner;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.sqs.core.MessageStore.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the server of a message store, and removes a store that is unused or lost. */
+public final class StoreLifecycle implements ServerOwner {
+    public static final String USER = "queues";
+    public static final int PORT = 5432;
+
+    private static final long MAX_UNUSED_MILLIS = 30_000;
+    private static final int CPU_UNITS = 256;
+    private static final String CIDR = "172.31.255.0/24";
+
+    /** A subnet whose zone has no workers is served by all of them. */
+    private static final String ZONE = "gantry.any";
+
+    /** Receives pass the dead rows at the front of a queue until a vacuum has removed them. */
+    private static final Map<String, String> PARAMETERS = Map.of(
+            "autovacuum_naptime",
+            "5s",
+            "max_connections",
+            "200",
+            "deadlock_timeout",
+            "200ms",
+            "log_checkpoints",
+            "off");
+
+    /** Stores a new row, with a hidden VPC for a server of Gantry's. */
+    public static Command creation(State state, Resource<MessageStore> row) {
+        List<PutResource> network = network(state, row).stream()
+                .map(each -> new PutResource(each.withTags(Managed.TAGS)))
+                .toList();
+        return withNetwork(state, network, new PutResource(row));
+    }
+
+    private static Command withNetwork(State state, List<? extends Command> writes, Command ofRow) {
+        return writes.isEmpty()
+                ? ofRow
+                : Command.Atomic.of(List.of(
+                        new Ec2Change(
+                                Ec2Change.revisionOf(state),
+                                Command.Atomic.of(writes).steps(),
+                                List.of()),
+                        ofRow));
+    }
+
+    private static List<Resource<?>> network(State state, Resource<MessageStore> row) {
+        if (row.model().passwords() == null) {
+            return List.of();
+        }
+        var vpc =
+                Resource.of(vpcId(row), new VpcConfig(List.of(CIDR), false, "default", true, false, false, List.of()));
+        var rows = new ArrayList<>(VpcRows.vpc(vpc, List.of()));
+        rows.add(VpcRows.subnet(
+                Check.present(state.realm(), "realm").home(), subnetId(row), vpc.id(), CIDR, ZONE, false));
+        return rows;
+    }
+
+    private static String vpcId(Resource<MessageStore> row) {
+        return Ec2Ids.derive("vpc", row.id());
+    }
+
+    private static String subnetId(Resource<MessageStore> row) {
+        return Ec2Ids.derive("subnet", row.id());
+    }
+
+    /** The member that calls go to; null until the server has data that stays. */
+    public static @Nullable ServerCopy primary(State state, String storeId) {
+        Resource<Server> server = EngineState.SERVERS.find(state, storeId);
+        return server == null || !server.model().initialized()
+                ? null
+                : new ServerCopy(state, storeId, server.model().roles().primary());
+    }
+
+    /** What its server waits for, if anything. */
+    public static @Nullable String obstacle(State state, String storeId) {
+        Resource<Server> server = EngineState.SERVERS.find(state, storeId);
+        return server == null ? null : server.model().status().message();
+    }
+
+    /** Whether a worker besides that of the primary can hold a member. A draining one cannot. */
+    private static boolean hasSecondWorker(State state, String storeId) {
+        ServerCopy primary = primary(state, storeId);
+        Worker first = primary == null ? null : primary.worker();
+        int needed = first == null ? 2 : 1;
+        return ClusterState.of(state)
+                        .workers()
+                        .values()
+                        .filter(worker -> worker.status() == Worker.Status.ACTIVE
+                                && FargatePool.contains(state, worker)
+                                && ServerCopy.canRunOn(worker)
+                                && (first == null || !worker.id().equals(first.id())))
+                        .limit(needed)
+                        .count()
+                == needed;
+    }
+
+    private static ServerSpec spec(State state, Resource<MessageStore> row, Passwords passwords) {
+        MessageStore store = row.model();
+        return new ServerSpec(
+                row.id(),
+                STORES.reference(row.id()),
+                Engine.Version.parse("postgres:17"),
+                store.phase() == Phase.DELETED ? Intent.CREATE.deleted(false) : Intent.CREATE,
+                new Resources(CPU_UNITS, store.memoryMib()),
+                new ServerSpec.Storage(store.storageGib(), true, null),
+                new ServerSpec.Network(vpcId(row), List.of(subnetId(row)), List.of(), PORT, false, List.of()),
+                new ServerSpec.Access(USER, USER, passwords, false),
+                new TreeMap<>(PARAMETERS),
+                hasSecondWorker(state, row.id()) ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
+                null,
+                List.of(),
+                Map.of());
+    }
+
+    @Override
+    public boolean isUsed(State state) {
+        return state.get(STORES.table()).size() > 0;
+    }
+
+    @Override
+    public Stream<ServerSpec> specs(State state) {
+        return STORES.list(state, "")
+                .flatMap(row ->
+                        Stream.ofNullable(row.model().passwords()).map(passwords -> spec(state, row, passwords)));
+    }
+
+    @Override
+    public List<Command> reconcile(State state, long nowMillis) {
+        return STORES.list(state, "")
+                .flatMap(row -> Stream.ofNullable(next(state, row, nowMillis)))
+                .toList();
+    }
+
+    private static @Nullable Command next(State state, Resource<MessageStore> row, long nowMillis) {
+        MessageStore store = row.model();
+        if (store.phase() == Phase.DELETED) {
+            return removal(state, row);
+        }
+        Phase next = nextPhase(state, row, nowMillis);
+        return next == store.phase() ? null : new PutResource(row.withModel(store.in(next, nowMillis)));
+    }
+
+    private static Phase nextPhase(State state, Resource<MessageStore> row, long nowMillis) {
+        MessageStore store = row.model();
+        // The operator's server outlives the row, so the messages of deleted queues must go first.
+        boolean used = SqsState.hasQueues(state)
+                || (store.passwords() == null
+                        && state.get(SqsState.RETIRED.table()).size() > 0);
+        if (isLost(state, row)) {
+            return Phase.DELETED;
+        }
+        return switch (store.phase()) {
+            case PREPARING -> used ? Phase.PREPARING : Phase.DELETED;
+            case SERVING -> used ? Phase.SERVING : Phase.UNUSED;
+            case UNUSED ->
+                used
+                        ? Phase.SERVING
+                        : nowMillis - store.sinceMillis() < MAX_UNUSED_MILLIS ? Phase.UNUSED : Phase.DELETED;
+            case DELETED -> Phase.DELETED;
+        };
+    }
+
+    /** Whether the operator has deregistered the worker of each member that has had data. */
+    private static boolean isLost(State state, Resource<MessageStore> row) {
+        Resource<Server> server = EngineState.SERVERS.find(state, row.id());
+        return server != null
+                && server.model().roles().members().stream()
+                        .map(number -> new ServerCopy(state, row.id(), number))
+                        .allMatch(member -> member.isDeregistered()
+                                || (member.number() != server.model().roles().primary() && member.isEmpty()));
+    }
+
+    private static @Nullable Command removal(State state, Resource<MessageStore> row) {
+        if (EngineState.SERVERS.find(state, row.id()) != null
+                || Ec2State.inVpc(state, Ec2State.INTERFACES, vpcId(row))
+                        .findAny()
+                        .isPresent()) {
+            return null;
+        }
+        List<Command> network = network(state, row).reversed().stream()
+                .map(each -> ResourceType.ofRow(each).deletion(each.id()))
+                .toList();
+        return withNetwork(state, network, STORES.deletion(row.id()));
+    }
+}

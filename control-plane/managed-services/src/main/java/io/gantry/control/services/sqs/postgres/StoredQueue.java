@@ -1,0 +1,296 @@
+package io.gantry.control.services.sqs.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.wire.Json;
+import io.gantry.control.aws.JsonForm;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.sqs.core.MessageStore;
+import io.gantry.control.services.sqs.core.Messages;
+import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.core.SqsState;
+import io.gantry.control.services.sqs.postgres.Database.ArrayOf;
+import io.gantry.control.services.sqs.postgres.Database.Retry;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchResultEntry;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The messages of one queue in its store. Each method calls one function of {@code schema.sql}. */
+public record StoredQueue(Database database, AccountRegion region, Resource<QueueRow> row) {
+    private static final String SEND = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?)";
+    private static final String IMPORT = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+    private static final String RECEIVE = """
+    SELECT seq, id, receives, sent_at, first_received_at, source, attributes, body
+    FROM receive(?, ?, ?, ?, ?, ?::uuid, ?, ?, ?::text) ORDER BY seq""";
+
+    /** The system attributes that have columns. */
+    private static final Set<String> COLUMNS = Set.of(Messages.SENT, Messages.RECEIVES, Messages.SOURCE);
+
+    /** The number of messages that a redrive has moved, and the source of one that it could not, if any. */
+    public record Redriven(int moved, @Nullable String unknownSource) {}
+
+    static UUID key(String engineName) {
+        return UUID.nameUUIDFromBytes(engineName.getBytes(UTF_8));
+    }
+
+    private UUID key() {
+        return key(row.model().engineName());
+    }
+
+    private boolean isFifo() {
+        return row.model().isFifo();
+    }
+
+    private static <T> ArrayOf array(String type, List<T> all, Function<T, @Nullable Object> element) {
+        return new ArrayOf(type, all.stream().<@Nullable Object>map(element).toList());
+    }
+
+    /** The arguments of {@code send}, followed by further ones. */
+    private Object[] arguments(List<Message> messages, List<Integer> delays, ArrayOf... more) {
+        return Stream.concat(
+                        Stream.of(
+                                key(),
+                                array("uuid", messages, Message::messageId),
+                                array(
+                                        "text",
+                                        messages,
+                                        each -> isFifo() ? Messages.attribute(each, Messages.GROUP) : null),
+                                array(
+                                        "text",
+                                        messages,
+                                        each -> isFifo()
+                                                ? row.model()
+                                                        .deduplicationKey(
+                                                                Messages.attribute(each, Messages.GROUP),
+                                                                Messages.attribute(each, Messages.DEDUPLICATION))
+                                                : null),
+                                new ArrayOf("int4", delays),
+                                array("bytea", messages, StoredQueue::encodeAttributes),
+                                array("bytea", messages, each -> each.body().getBytes(UTF_8))),
+                        Stream.of(more))
+                .toArray();
+    }
+
+    private static byte[] encodeAttributes(Message message) {
+        var system = new TreeMap<>(message.attributesAsStrings());
+        system.keySet().removeAll(COLUMNS);
+        return JsonForm.of(Message.builder()
+                .attributesWithStrings(system)
+                .messageAttributes(message.messageAttributes().isEmpty() ? null : message.messageAttributes())
+                .build());
+    }
+
+    /** Takes valid messages. A repeated statement would store those of a standard queue twice. */
+    public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
+        List<Message> messages = entries.stream()
+                .map(each -> Message.builder()
+                        .messageId(UUID.randomUUID().toString())
+                        .body(each.messageBody())
+                        .messageAttributes(each.messageAttributes())
+                        .attributesWithStrings(Messages.systemAttributes(row.model(), each, region.account()))
+                        .build())
+                .toList();
+        List<Integer> delays = entries.stream()
+                .map(each -> Messages.delaySeconds(row.model(), each))
+                .toList();
+        return SendMessageBatchResponse.builder()
+                .successful(database.query(
+                        region,
+                        isFifo() ? Retry.ALWAYS : Retry.UNLESS_SENT,
+                        SEND,
+                        stored -> result(entries.get(stored.getRow() - 1), stored),
+                        arguments(messages, delays)))
+                .build();
+    }
+
+    private SendMessageBatchResultEntry result(SendMessageBatchRequestEntry entry, ResultSet stored)
+            throws SQLException {
+        return SendMessageBatchResultEntry.builder()
+                .id(entry.id())
+                .messageId(stored.getObject(1, UUID.class).toString())
+                .sequenceNumber(isFifo() ? sequenceNumber(stored.getLong(2)) : null)
+                .md5OfMessageBody(Messages.md5(entry.messageBody().getBytes(UTF_8)))
+                .md5OfMessageAttributes(Messages.md5(entry.messageAttributes()))
+                .build();
+    }
+
+    /** A message from ElasticMQ has a negative number, which this makes lower than those of later messages. */
+    private static String sequenceNumber(long seq) {
+        return Long.toString(seq < 0 ? (seq + 9_000_000_000_000_000_000L) / 2 : seq);
+    }
+
+    /**
+     * Stores messages that were just received from ElasticMQ, unless it has them already. That receive does not count.
+     */
+    public void importAll(List<Message> received) {
+        Function<Message, Integer> receives = each -> Integer.parseInt(Messages.attribute(each, Messages.RECEIVES)) - 1;
+        List<Message> messages = received.stream()
+                .map(each -> {
+                    var system = new TreeMap<>(each.attributesAsStrings());
+                    system.keySet()
+                            .removeIf(name -> (name.equals(Messages.FIRST_RECEIVED) && receives.apply(each) == 0));
+                    return each.copy(it -> it.attributesWithStrings(system));
+                })
+                .toList();
+        var _ = database.query(
+                region,
+                Retry.NEVER,
+                IMPORT,
+                ResultSet::getRow,
+                arguments(
+                        messages,
+                        Collections.nCopies(messages.size(), 0),
+                        array("int8", messages, each -> Messages.attribute(each, Messages.SENT)),
+                        array("int4", messages, receives::apply),
+                        array(
+                                "text",
+                                messages,
+                                each -> each.attributesAsStrings().get(Messages.SOURCE))));
+    }
+
+    /** The messages have all their attributes. */
+    public List<Message> receive(int max, int visibilitySeconds, @Nullable String attemptId) {
+        State state = database.state(region);
+        QueueRow queue = row.model();
+        Resource<QueueRow> deadLetters = SqsState.deadLetterQueue(state, queue);
+        return database.query(
+                region,
+                Retry.ALWAYS,
+                RECEIVE,
+                this::message,
+                key(),
+                max,
+                deliverableBelow(),
+                queue.retentionSeconds(),
+                queue.maxReceiveCount(),
+                deadLetters == null ? null : key(deadLetters.model().engineName()),
+                SqsState.arn(region, row.id()),
+                visibilitySeconds,
+                isFifo() ? attemptId : null);
+    }
+
+    /** While ElasticMQ has messages of a FIFO queue, later ones must wait. */
+    private long deliverableBelow() {
+        Resource<MessageStore> store = SqsState.store(database.state(region));
+        MessageStore.Migration migration = store == null ? null : store.model().migration();
+        return migration != null && migration.holds(row.model()) ? 0 : Long.MAX_VALUE;
+    }
+
+    private Message message(ResultSet stored) throws SQLException {
+        var receipt = new Receipt(stored.getLong("seq"), stored.getObject("id", UUID.class), stored.getInt("receives"));
+        Message message;
+        try (var in = JsonMapper.shared().createParser(stored.getBytes("attributes"))) {
+            in.nextToken();
+            message = Json.read(in, Message.class);
+        }
+        var system = new TreeMap<>(message.attributesAsStrings());
+        system.put(Messages.SENT, Long.toString(stored.getLong("sent_at")));
+        system.put(Messages.RECEIVES, Integer.toString(receipt.receives()));
+        system.putIfAbsent(Messages.FIRST_RECEIVED, Long.toString(stored.getLong("first_received_at")));
+        if (isFifo()) {
+            system.putIfAbsent(Messages.SEQUENCE, sequenceNumber(receipt.seq()));
+        }
+        String source = stored.getString("source");
+        if (source != null) {
+            system.put(Messages.SOURCE, source);
+        }
+        byte[] body = stored.getBytes("body");
+        return message.toBuilder()
+                .messageId(receipt.id().toString())
+                .receiptHandle(receipt.handle())
+                .body(new String(body, UTF_8))
+                .md5OfBody(Messages.md5(body))
+                .attributesWithStrings(system)
+                .build();
+    }
+
+    /** Returns the entries that failed. */
+    public List<BatchResultErrorEntry> delete(List<DeleteMessageBatchRequestEntry> entries) {
+        var sorted = inLockOrder(entries, DeleteMessageBatchRequestEntry::receiptHandle);
+        return rejected(
+                        "SELECT * FROM delete_received(?, ?, ?, ?, ?)",
+                        isFifo(),
+                        sorted,
+                        DeleteMessageBatchRequestEntry::receiptHandle)
+                .stream()
+                .map(each -> Messages.failure(each.id(), "InvalidParameterValue", "The receipt handle has expired."))
+                .toList();
+    }
+
+    /** Returns the entries that failed. */
+    public List<BatchResultErrorEntry> changeVisibility(List<ChangeMessageVisibilityBatchRequestEntry> entries) {
+        var sorted = inLockOrder(entries, ChangeMessageVisibilityBatchRequestEntry::receiptHandle);
+        return rejected(
+                        "SELECT * FROM change_visibility(?, ?, ?, ?, ?)",
+                        array("int4", sorted, ChangeMessageVisibilityBatchRequestEntry::visibilityTimeout),
+                        sorted,
+                        ChangeMessageVisibilityBatchRequestEntry::receiptHandle)
+                .stream()
+                .map(each -> Messages.failure(
+                        each.id(), "ReceiptHandleIsInvalid", "The message was deleted, or received again."))
+                .toList();
+    }
+
+    /** A handle begins with the sequence number. */
+    private static <E> List<E> inLockOrder(List<E> entries, Function<E, String> handle) {
+        return entries.stream().sorted(Comparator.comparing(handle)).toList();
+    }
+
+    private <E> List<E> rejected(String sql, Object argument, List<E> entries, Function<E, String> handle) {
+        List<Receipt> receipts = entries.stream()
+                .map(each -> Check.present(Receipt.parse(handle.apply(each)), "receipt"))
+                .toList();
+        return database.query(
+                region,
+                Retry.ALWAYS,
+                sql,
+                position -> entries.get(position.getInt(1) - 1),
+                key(),
+                argument,
+                array("int8", receipts, Receipt::seq),
+                array("uuid", receipts, Receipt::id),
+                array("int4", receipts, Receipt::receives));
+    }
+
+    /** Higher than the sequence number of each message so far. */
+    public long nextSequenceNumber() {
+        return database.query(region, Retry.ALWAYS, "SELECT nextval('sequence_numbers')", next -> next.getLong(1))
+                .getFirst();
+    }
+
+    /** Moves messages to a destination, or else each to its source, if that is among the given queues. */
+    public Redriven redrive(int max, long below, @Nullable QueueRow destination, List<Resource<QueueRow>> sources) {
+        return database.query(
+                        region,
+                        Retry.NEVER,
+                        "SELECT * FROM redrive(?, ?, ?, ?, ?::uuid, ?, ?)",
+                        result -> new Redriven(result.getInt(1), result.getString(2)),
+                        key(),
+                        max,
+                        below,
+                        row.model().retentionSeconds(),
+                        destination == null ? null : key(destination.engineName()),
+                        array("text", sources, each -> SqsState.arn(region, each.id())),
+                        array("uuid", sources, each -> key(each.model().engineName())))
+                .getFirst();
+    }
+}
