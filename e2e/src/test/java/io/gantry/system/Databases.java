@@ -21,6 +21,14 @@ final class Databases {
     static final Await SLOW = Await.seconds(300).everyMillis(1_000);
     static final String PASSWORD = "it's$a\\pass`1";
 
+    /** "docker unpause" hangs if the pause met a command that was starting. Some processes end meanwhile. */
+    static final String PAUSE = "kill -STOP $(docker top $1 -o pid | tail -n +2) || true";
+
+    static final String RESUME = PAUSE.replace("STOP", "CONT");
+
+    /** Runs the command that follows it in the network of the container $1. */
+    static final String IN_NETWORK = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
+
     /** Version 1 of the CLI ignores the variable for RDS and SQS in some regions. */
     private static final String PRELUDE =
             "aws() { command aws --endpoint-url \"$AWS_ENDPOINT_URL\" \"$@\"; }; export AWS_DEFAULT_OUTPUT=text; ";
@@ -32,14 +40,19 @@ final class Databases {
     final EcsClient ecs;
     final String region;
 
-    /** Builds the engines' images as a user without a registry does. */
     Databases(String region, String... engines) throws Exception {
         this.region = region;
         rds = shared.client(RdsClient.builder(), 1, region);
         ecs = shared.client(EcsClient.builder(), 1, region);
+        buildImages(shared.gantry, engines);
+    }
+
+    /** Builds the engines' images as a user without a registry does. */
+    static void buildImages(GantryScript gantry, String... engines) throws Exception {
         for (String engine : engines) {
             if (!BUILT.contains(engine)) {
-                gantry("images", "engines", engine);
+                var result = gantry.run("images", "engines", engine);
+                assertThat(result.code()).as(result.output()).isZero();
                 BUILT.add(engine);
             }
         }
@@ -110,6 +123,14 @@ final class Databases {
                 .toList();
     }
 
+    /** The running containers that hold this region's queues. */
+    List<String> queueServers() throws Exception {
+        return sh("""
+docker ps --format '{{.ID}} {{.Label "com.amazonaws.ecs.task-definition-family"}} {{.Label "com.amazonaws.ecs.task-arn"}}' \\
+  -f label=com.amazonaws.ecs.container-name=postgres | grep " gantry\\.sqs-.*:$AWS_REGION:" | cut -d' ' -f1
+""").lines().toList();
+    }
+
     /** Runs a script with psql in a task on each of the two workers, and returns the containers. */
     List<String> startClients(DBInstance instance, String script) throws Exception {
         sh("docker tag gantry.invalid/postgres:17 gantry-test/psql:1");
@@ -145,9 +166,13 @@ final class Databases {
 
     /** The container of a PostgreSQL that is no standby. */
     String primary(String name) throws Exception {
+        return primary(containers(name));
+    }
+
+    String primary(List<String> members) throws Exception {
         return sh(
                 "for each; do docker exec $each test -f /data/db/standby.signal || echo $each; done",
-                containers(name).toArray(String[]::new));
+                members.toArray(String[]::new));
     }
 
     /** The name of the worker whose volume a container has. */

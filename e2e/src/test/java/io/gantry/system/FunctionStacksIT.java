@@ -43,7 +43,7 @@ final class FunctionStacksIT {
 
     @Test
     void terraformCreatesChangesAndDestroysThem(@TempDir Path directory) throws Exception {
-        var on = new Functions("ap-northeast-3", "nodejs:22", "elasticmq");
+        var on = new Functions("ap-northeast-3", "nodejs:22", "postgres");
         var terraform = new Terraform("../function-stack", 6, on.tools.region, directory);
         for (int revision : List.of(1, 2)) {
             Files.write(
@@ -73,12 +73,12 @@ final class FunctionStacksIT {
         Databases.SLOW.until(
                 "no container",
                 () -> on.containers("function").isEmpty()
-                        && on.containers("elasticmq").isEmpty());
+                        && on.tools.queueServers().isEmpty());
     }
 
     @Test
     void aCustomResourceCompletesAStack() throws Exception {
-        var on = new Functions("me-central-1", "nodejs", "elasticmq");
+        var on = new Functions("me-central-1", "nodejs", "postgres");
         String deploy =
                 "aws cloudformation deploy --stack-name cube --template-file $1 --parameter-overrides Role=$2 Number=$3 >/dev/null || aws cloudformation describe-stack-events --stack-name cube | grep FAILED; aws cloudformation describe-stacks --query Stacks[].Outputs[].OutputValue";
         String template =

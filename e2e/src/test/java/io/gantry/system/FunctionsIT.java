@@ -28,7 +28,7 @@ final class FunctionsIT {
 
     @BeforeAll
     static void buildImages() throws Exception {
-        on = new Functions("ca-west-1", "nodejs", "java", "elasticmq");
+        on = new Functions("ca-west-1", "nodejs", "java", "postgres");
     }
 
     @AfterAll

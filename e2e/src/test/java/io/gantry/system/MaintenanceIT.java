@@ -51,7 +51,7 @@ final class MaintenanceIT {
     @Test
     void noWriteIsLostAndTheServiceAnswersThroughout(@TempDir Path directory) throws Exception {
         SharedInstallation.useWorkers(3);
-        var functions = new Functions("eu-north-1", "postgres", "valkey", "elasticmq", "nodejs:24");
+        var functions = new Functions("eu-north-1", "postgres", "valkey", "nodejs:24");
         Databases db = functions.tools;
         Terraform terraform = deployExample(db, directory);
         String url = terraform.output("url");
@@ -84,6 +84,7 @@ final class MaintenanceIT {
         assertThat(outcomes.get("web").failures()).isEmpty();
         assertThat(outcomes.get("function").failures()).isEmpty();
         assertThat(outcomes.get("database").longestPause()).isLessThan(MAX_WRITE_PAUSE);
+        assertThat(outcomes.get("queue").longestPause()).isLessThan(MAX_WRITE_PAUSE);
         assertThat(call(url + "/notes", null).lines())
                 .containsAll(outcomes.get("database").acknowledged());
         assertThat(receiveAll(functions)).containsAll(outcomes.get("queue").acknowledged());

@@ -1,5 +1,8 @@
 package io.gantry.system;
 
+import static io.gantry.system.Databases.IN_NETWORK;
+import static io.gantry.system.Databases.PAUSE;
+import static io.gantry.system.Databases.RESUME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,11 +20,6 @@ import software.amazon.awssdk.services.rds.model.DBInstance;
 final class MultiAzIT {
     private static final String NAME = "replicated";
     private static final int FAILOVERS = 20;
-
-    /** "docker unpause" hangs if the pause met a command that was starting. Some processes end meanwhile. */
-    private static final String PAUSE = "kill -STOP $(docker top $1 -o pid | tail -n +2) || true";
-
-    private static final String RESUME = PAUSE.replace("STOP", "CONT");
 
     /** One call finds the primary by its name, and the other keeps calling the first address that it saw work. */
     private static final String WRITER = """
@@ -99,16 +97,15 @@ final class MultiAzIT {
                 .findAny()
                 .orElseThrow();
         assertThat(db.worker(standby)).isNotEqualTo(db.worker(primary));
-        String inNetwork = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
-        String successor = db.sh(inNetwork + "hostname -I", standby);
+        String successor = db.sh(IN_NETWORK + "hostname -I", standby);
         String worker = db.worker(primary);
-        String leader = killsLeader ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1") : "";
+        String leader = killsLeader ? db.shared.leader() : "";
         Instant begun = Instant.now();
         db.shared.gantry.signal(worker, "STOP");
         try {
             db.sh(
                     fault.equals("partition")
-                            ? inNetwork + "ip route add blackhole $2"
+                            ? IN_NETWORK + "ip route add blackhole $2"
                             : fault.equals("pause") ? PAUSE : "docker kill $1",
                     primary,
                     successor);
@@ -132,7 +129,7 @@ final class MultiAzIT {
                     Duration.between(begun, Instant.parse(first.substring(0, first.indexOf(' '))))
                             .toMillis());
             if (!fault.equals("kill")) {
-                db.sh(fault.equals("pause") ? RESUME : inNetwork + "ip route del blackhole $2", primary, successor);
+                db.sh(fault.equals("pause") ? RESUME : IN_NETWORK + "ip route del blackhole $2", primary, successor);
             }
         } finally {
             db.shared.gantry.signal(worker, "CONT");

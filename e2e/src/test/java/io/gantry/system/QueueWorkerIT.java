@@ -25,7 +25,7 @@ final class QueueWorkerIT {
 
     @Test
     void aWorkerScalesFromZeroAndBackAndMissesNoMessage(@TempDir Path directory) throws Exception {
-        var on = new Functions("eu-south-1", "elasticmq", "nodejs");
+        var on = new Functions("eu-south-1", "postgres", "nodejs");
         var cdk = new Cdk(on.tools.region, directory);
         on.tools.sh("docker tag gantry.invalid/nodejs:24 gantry-test-worker");
         String app = "--app=node queue.js";
@@ -56,16 +56,21 @@ final class QueueWorkerIT {
                                                 .entries(batch))
                                 .failed())
                         .isEmpty());
-        on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());
+        killServer(on.tools);
         SCALING.value("the first results", processed, count -> count > 50);
-        on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());
+        killServer(on.tools);
         assertThat(processed.call()).isLessThan(1_000);
         on.tools.shared.killLeader();
         SCALING.value("all results", processed, count -> count == 1_000);
         SCALING.value("no task", running, count -> count == 0);
 
         cdk.run("destroy", "--force", app);
-        Databases.SLOW.value("no engine", () -> on.containers("elasticmq"), List::isEmpty);
+        Databases.SLOW.value("no engine", on.tools::queueServers, List::isEmpty);
+    }
+
+    /** Kills the primary and its standby at once. */
+    private static void killServer(Databases tools) throws Exception {
+        tools.sh("docker kill \"$@\"", tools.queueServers().toArray(String[]::new));
     }
 
     @Test

@@ -22,8 +22,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 @Tag("functions")
 final class RegistryOutageIT {
     private static final String SETTING = "GANTRY_ENGINE_IMAGES";
-    private static final List<String> ENGINES =
-            List.of("postgres:17", "valkey:9", "elasticmq:1.7.1", "provided:al2023");
+    private static final List<String> ENGINES = List.of("postgres:17", "valkey:9", "provided:al2023");
 
     @TempDir
     Path directory;
@@ -38,7 +37,7 @@ final class RegistryOutageIT {
 
     @Test
     void allComeBackWhenAllWorkersRestart() throws Exception {
-        on = new Functions("ap-southeast-4", "postgres", "valkey", "elasticmq", "provided");
+        on = new Functions("ap-southeast-4", "postgres", "valkey", "provided");
         db = on.tools;
         var images = new ArrayList<String>();
         for (String engine : ENGINES) {
@@ -136,6 +135,7 @@ docker exec "$1" timeout 5 valkey-cli -h $host ping || true
             db.delete("shop");
             SLOW.value(
                     "the cache is gone", () -> db.sh("aws elasticache describe-replication-groups"), String::isEmpty);
+            SLOW.value("the server of the queue is gone", db::queueServers, List::isEmpty);
         } finally {
             db.shared.restartNodesWith(SETTING, null);
             db.sh(

@@ -121,12 +121,17 @@ final class SharedInstallation {
         assertThat(restart.code()).as(restart.output()).isZero();
     }
 
-    /** Kills the leader and starts it again. */
-    void killLeader() throws IOException, InterruptedException {
+    /** The name of the node that leads. */
+    String leader() throws IOException, InterruptedException {
         var leader = Pattern.compile("(?m)^(n\\d) +leader")
                 .matcher(gantry.run("status").output());
         assertThat(leader.find()).isTrue();
-        assertThat(gantry.run("kill", leader.group(1)).code()).isZero();
+        return leader.group(1);
+    }
+
+    /** Kills the leader and starts it again. */
+    void killLeader() throws IOException, InterruptedException {
+        assertThat(gantry.run("kill", leader()).code()).isZero();
         assertThat(gantry.run("up").code()).isZero();
     }
 
