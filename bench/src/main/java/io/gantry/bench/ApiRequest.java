@@ -19,9 +19,10 @@ record ApiRequest(Service service, String operation, JsonObject input) {
     static final String KEY = "AKIABENCHMARK0000000";
     static final String SECRET = "benchmark";
 
-    /** A service of the awsJson1_1 protocol. */
+    /** A service of a JSON protocol. */
     enum Service {
         ECS("AmazonEC2ContainerServiceV20141113."),
+        SQS("AmazonSQS."),
         SSM("AmazonSSM.");
 
         private final String targetPrefix;

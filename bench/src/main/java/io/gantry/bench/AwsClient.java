@@ -32,14 +32,6 @@ record AwsClient(Api api) {
         return json("application-autoscaling", "AnyScaleFrontendService." + operation, input);
     }
 
-    JsonObject sqs(String operation, JsonObject input) throws IOException, InterruptedException {
-        return new JsonObject(post(
-                "sqs",
-                "",
-                Map.of("Content-Type", "application/x-amz-json-1.0", "X-Amz-Target", "AmazonSQS." + operation),
-                input.toBuffer().getBytes()));
-    }
-
     /** Takes the path below that of all functions. */
     String lambda(String path, JsonObject input) throws IOException, InterruptedException {
         return post(

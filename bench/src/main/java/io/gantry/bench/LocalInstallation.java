@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A whole installation, made and used by the program's own commands. */
 record LocalInstallation(Scratch scratch, Path home, Api api, List<String> settings) {
-    private static final int PORTS_OF_A_PROCESS = 10;
+    static final int PORTS_OF_A_PROCESS = 10;
 
     /**
      * Starts one, which goes with the rest of the benchmark.

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /** What a process takes of the machine's memory. */
-record Memory(Process process) {
+record Memory(long pid) {
     private static final double KIB_PER_MIB = 1 << 10;
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
@@ -25,21 +25,25 @@ record Memory(Process process) {
     /** Space between objects, which the JVM has to give a class too. */
     private static final String FILLER = "jdk.internal.vm.Filler";
 
+    Memory(Process process) {
+        this(process.pid());
+    }
+
     /** Mebibytes that are in the machine's memory. */
     double resident() throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
             if (line.startsWith("VmRSS:")) {
                 return Long.parseLong(line.replaceAll("[^0-9]", "")) / KIB_PER_MIB;
             }
         }
-        throw new IOException("process " + process.pid() + " has ended");
+        throw new IOException("process " + pid + " has ended");
     }
 
     /** Mebibytes of these that are mapped from files whose names end so. */
     double mapped(String ending) throws IOException {
         long kib = 0;
         boolean counted = false;
-        for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/smaps"))) {
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/smaps"))) {
             counted |= line.endsWith(ending);
             if (counted && line.startsWith("Rss:")) {
                 kib += Long.parseLong(line.replaceAll("[^0-9]", ""));
@@ -66,7 +70,7 @@ record Memory(Process process) {
     /** Bytes of all objects that a JVM still refers to. */
     double heap() throws IOException {
         String tool = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        List<String> command = List.of(tool, "" + process.pid(), "GC.class_histogram");
+        List<String> command = List.of(tool, "" + pid, "GC.class_histogram");
         Process asked = new ProcessBuilder(command).start();
         String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         double bytes = said.lines()

@@ -1,74 +1,233 @@
 package io.gantry.bench;
 
+import static io.gantry.bench.Containers.docker;
+
 import io.gantry.control.services.sqs.elasticmq.EngineTask;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** Sends, receives and deletes messages through Gantry, and at the same engine in a plain container. */
+/** Sends, receives and deletes messages, beside a queue on ElasticMQ and beside the same statements from pgbench. */
 @Command(
         name = "queue",
-        description = {"Measure an SQS queue.", "Compares with the same ElasticMQ and settings in a plain container."})
+        description = {
+            "Measure an SQS queue.",
+            "Compares with a queue on ElasticMQ, and with pgbench on the queue's own PostgreSQL."
+        })
 final class QueueBench implements Callable<Integer> {
     private static final int CLIENTS = 8;
-    private static final Duration WARM_UP = Duration.ofSeconds(45);
+    private static final int IDLE_POLLS = 1_000;
+    private static final int WAKE_UPS = 101;
+    private static final int FILL_BATCH = 1_000;
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
+    private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+)");
+
+    /** Runs its arguments in the engine's container, with the password and the planner's settings of a node. */
+    private static final String AS_NODE = """
+    for file in /tmp/gantry/desired/*; do source "$file"; done
+    export PGHOST=127.0.0.1 PGUSER=$username PGPASSWORD=$password PGSSLMODE=disable PGOPTIONS='-c search_path=gantry_sqs -c jit=off
+    -c plan_cache_mode=force_generic_plan -c enable_seqscan=off -c enable_bitmapscan=off -c enable_sort=off'
+    printf '%s' "$0" | "$@" 2>&1""";
+
+    private static final String SEND = """
+    SELECT count(*) FROM send(:queue, ARRAY(SELECT gen_random_uuid() FROM generate_series(1, :batch)), '{}', '{}',
+        array_fill(0, ARRAY[:batch::int]), array_fill('{}'::bytea, ARRAY[:batch::int]), array_fill(repeat('x', 1024)::bytea, ARRAY[:batch::int]));
+    """;
+    private static final String RECEIVE_AND_DELETE = """
+    SELECT coalesce(array_agg(seq), '{}') seqs, coalesce(array_agg(id), '{}') ids, coalesce(array_agg(receives), '{}') counts, string_agg(body, '') bodies
+    FROM receive(:queue, :batch, 9223372036854775807, 345600, 1000, NULL, '', 30, NULL) \\gset
+    SELECT * FROM delete_received(:queue, false, :seqs, :ids, :counts);
+    """;
 
     @Mixin
     private Options options = new Options();
 
+    @Option(
+            names = "--backlog",
+            paramLabel = "N",
+            description = "how many messages wait in the last case (default: ${DEFAULT-VALUE})")
+    private int backlog = 1_000_000;
+
+    /** One run of a load. */
+    private interface Rate {
+        double measure() throws Exception;
+    }
+
+    /** The engine of an installation's queue. */
+    private record Server(Scratch scratch, String container, String queue) {
+        static Server of(Scratch scratch) throws IOException {
+            String container = docker(scratch, "ps", "-ql", "-f", "status=running", "-f", "label=gantry.settings");
+            return new Server(
+                    scratch,
+                    container,
+                    docker(
+                            scratch,
+                            "exec",
+                            container,
+                            "bash",
+                            "-c",
+                            AS_NODE,
+                            "SELECT queue FROM totals LIMIT 1",
+                            "psql",
+                            "-XAt"));
+        }
+
+        /** Returns messages a second. */
+        double pgbench(String script, int batch, String length) throws IOException {
+            String output = docker(
+                    scratch,
+                    "exec",
+                    container,
+                    "bash",
+                    "-c",
+                    AS_NODE,
+                    script,
+                    "pgbench",
+                    "-nf-",
+                    "-Mprepared",
+                    "-c" + CLIENTS,
+                    length,
+                    "-Dqueue=" + queue,
+                    "-Dbatch=" + batch);
+            return batch
+                    * Double.parseDouble(RATE.matcher(output)
+                            .results()
+                            .findFirst()
+                            .orElseThrow(() -> new IOException(output))
+                            .group(1));
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
-        Report report = options.report("queue", "ElasticMQ");
+        Report report = options.report("queue", "what each row names");
         try (Scratch scratch = options.scratch()) {
-            int port = Scratch.freePorts(1);
-            Containers.run(
-                    scratch,
-                    "--network=host",
-                    "--memory=1g",
-                    "-v",
-                    scratch.file("plain") + ":/data",
-                    "-e",
-                    "JAVA_TOOL_OPTIONS="
-                            + EngineTask.OPTIONS
-                            + " -Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="
-                            + port,
-                    Containers.builtImage(scratch, "elasticmq"));
-            var gantry = new AwsClient(
-                    LocalInstallation.start(scratch, "up", 1, 1, "docker").api());
-            var plain = new AwsClient(new Api(port));
-            rate(gantry, 1, WARM_UP);
-            rate(plain, 1, WARM_UP);
-            for (int batch : List.of(1, 10)) {
-                var ours = new ArrayList<Double>();
-                var theirs = new ArrayList<Double>();
-                for (int run = 0; run < Math.max(1, options.runs()); run++) {
-                    ours.add(rate(gantry, batch, options.time()));
-                    theirs.add(rate(plain, batch, options.time()));
-                }
-                report.add("messages of 1 KiB, %d a call, %d clients".formatted(batch, CLIENTS), "1/s", ours, theirs);
-            }
+            Containers.builtImage(scratch, "postgres");
+            measureOneWorker(scratch, report);
+        }
+        try (Scratch scratch = options.scratch()) {
+            measureStandby(scratch, report);
         }
         report.end();
         return 0;
     }
 
-    private static double rate(AwsClient client, int batch, Duration time) throws Exception {
-        String url =
-                client.sqs("CreateQueue", JsonObject.of("QueueName", "bench")).getString("QueueUrl");
+    private static LocalInstallation start(Scratch scratch, List<String> settings, int nodes, int workers)
+            throws Exception {
+        var installation = LocalInstallation.start(scratch, settings, "up", nodes, workers, "docker");
+        try (var client = new QueueClient(installation.api().port())) {
+            client.createQueue();
+        }
+        rate(installation, 1, WARM_UP);
+        return installation;
+    }
+
+    private void measureOneWorker(Scratch scratch, Report report) throws Exception {
+        LocalInstallation gantry = start(scratch, List.of(), 1, 1);
+        var server = Server.of(scratch);
+        try (Scratch ofPeer = options.scratch()) {
+            LocalInstallation peer = start(ofPeer, List.of("GANTRY_SQS_ENGINE=" + startElasticMq(ofPeer)), 1, 1);
+            for (int batch : List.of(1, 10)) {
+                compare(
+                        report,
+                        batch + " a call, beside ElasticMQ",
+                        () -> rate(gantry, batch, options.time()),
+                        () -> rate(peer, batch, options.time()));
+            }
+        }
+        for (int batch : List.of(1, 10)) {
+            compare(
+                    report,
+                    batch + " a call, beside pgbench",
+                    () -> rate(gantry, batch, options.time()),
+                    () -> server.pgbench(
+                            SEND + RECEIVE_AND_DELETE,
+                            batch,
+                            "-T" + options.time().toSeconds()));
+        }
+        report.add(
+                "heap for %d idle long polls".formatted(IDLE_POLLS),
+                "MiB",
+                List.of(heapOfLongPolls(gantry)),
+                List.of());
+        List<Double> empty = rates(gantry, 10);
+        server.pgbench(SEND, FILL_BATCH, "-t" + Math.max(1, backlog / FILL_BATCH / CLIENTS));
+        rate(gantry, 10, WARM_UP);
+        report.add("10 a call, %d waiting, beside none".formatted(backlog), "1/s", rates(gantry, 10), empty);
+    }
+
+    private void measureStandby(Scratch scratch, Report report) throws Exception {
+        LocalInstallation gantry = start(scratch, List.of(), 3, 2);
+        Poll.until("the standby", () -> {
+            for (String each : docker(scratch, "ps", "-q", "-f", "label=gantry.settings")
+                    .lines()
+                    .toList()) {
+                if (docker(scratch, "exec", each, "cat", "/tmp/gantry/engine.conf")
+                        .contains("synchronous_standby_names")) {
+                    return true;
+                }
+            }
+            return false;
+        });
+        for (int batch : List.of(1, 10)) {
+            report.add(batch + " a call, three nodes and a standby", "1/s", rates(gantry, batch), List.of());
+        }
+        report.add("from a send to a long poll on another node", "ms", wakeUps(gantry), List.of());
+    }
+
+    private static String startElasticMq(Scratch scratch) throws IOException {
+        int port = Scratch.freePorts(1);
+        Containers.run(
+                scratch,
+                "--network=host",
+                "--memory=1g",
+                "-v",
+                scratch.file("plain") + ":/data",
+                "-e",
+                "JAVA_TOOL_OPTIONS=" + EngineTask.OPTIONS + " -Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="
+                        + port,
+                Containers.builtImage(scratch, "elasticmq"));
+        return "http://127.0.0.1:" + port;
+    }
+
+    private void compare(Report report, String what, Rate gantry, Rate peer) throws Exception {
+        var ours = new ArrayList<Double>();
+        var theirs = new ArrayList<Double>();
+        for (int run = 0; run < Math.max(1, options.runs()); run++) {
+            ours.add(gantry.measure());
+            theirs.add(peer.measure());
+        }
+        report.add(what, "1/s", ours, theirs);
+    }
+
+    private List<Double> rates(LocalInstallation installation, int batch) throws Exception {
+        var rates = new ArrayList<Double>();
+        for (int run = 0; run < Math.max(1, options.runs()); run++) {
+            rates.add(rate(installation, batch, options.time()));
+        }
+        return rates;
+    }
+
+    private static double rate(LocalInstallation installation, int batch, Duration time) throws Exception {
         long begun = System.nanoTime();
         Callable<Integer> work = () -> {
             int done = 0;
-            while (System.nanoTime() - begun < time.toNanos()) {
-                done += pass(client, url, batch);
+            try (var client = new QueueClient(installation.api().port())) {
+                while (System.nanoTime() - begun < time.toNanos()) {
+                    done += client.pass(batch);
+                }
             }
             return done;
         };
@@ -81,28 +240,52 @@ final class QueueBench implements Callable<Integer> {
         return messages * 1e9 / (double) (System.nanoTime() - begun);
     }
 
-    /** Returns how many were deleted. */
-    private static int pass(AwsClient client, String url, int batch) throws IOException, InterruptedException {
-        List<JsonObject> entries = IntStream.range(0, batch)
-                .mapToObj(i -> JsonObject.of("Id", "m" + i, "MessageBody", "x".repeat(1_024)))
-                .toList();
-        client.sqs("SendMessageBatch", JsonObject.of("QueueUrl", url, "Entries", entries));
-        JsonArray messages = client.sqs("ReceiveMessage", JsonObject.of("QueueUrl", url, "MaxNumberOfMessages", batch))
-                .getJsonArray("Messages", JsonArray.of());
-        return messages.isEmpty() ? 0 : deleteBatch(client, url, messages);
+    private static double heapOfLongPolls(LocalInstallation installation) throws Exception {
+        var memory = new Memory(Long.parseLong(
+                Files.readString(installation.home().resolve("run/n1.pid")).split("\\s", 2)[0]));
+        empty(installation);
+        double before = memory.heap();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<JsonArray>> polls = Stream.generate(() -> threads.submit(() -> {
+                        try (var client = new QueueClient(installation.api().port())) {
+                            return client.receive(1, 15);
+                        }
+                    }))
+                    .limit(IDLE_POLLS)
+                    .toList();
+            Thread.sleep(Duration.ofSeconds(8));
+            double during = memory.heap();
+            for (var each : polls) {
+                each.get();
+            }
+            return (during - before) / (1 << 20);
+        }
     }
 
-    private static int deleteBatch(AwsClient client, String url, JsonArray messages)
-            throws IOException, InterruptedException {
-        List<JsonObject> receipts = IntStream.range(0, messages.size())
-                .mapToObj(i -> JsonObject.of(
-                        "Id",
-                        "m" + i,
-                        "ReceiptHandle",
-                        messages.getJsonObject(i).getString("ReceiptHandle")))
-                .toList();
-        return client.sqs("DeleteMessageBatch", JsonObject.of("QueueUrl", url, "Entries", receipts))
-                .getJsonArray("Successful")
-                .size();
+    private static void empty(LocalInstallation installation) throws Exception {
+        try (var client = new QueueClient(installation.api().port())) {
+            Poll.until("an empty queue", () -> client.delete(client.receive(10, 0)) == 0);
+        }
+    }
+
+    /** Each time counts from the start of the send. */
+    private static List<Double> wakeUps(LocalInstallation installation) throws Exception {
+        var times = new ArrayList<Double>();
+        int port = installation.api().port();
+        empty(installation);
+        try (var sender = new QueueClient(port);
+                var receiver = new QueueClient(port + LocalInstallation.PORTS_OF_A_PROCESS);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < WAKE_UPS; i++) {
+                Future<JsonArray> poll = threads.submit(() -> receiver.receive(1, 20));
+                Thread.sleep(Duration.ofMillis(100));
+                long begun = System.nanoTime();
+                sender.send(1);
+                JsonArray messages = poll.get();
+                times.add(Measured.millisSince(begun));
+                receiver.delete(messages);
+            }
+        }
+        return times;
     }
 }

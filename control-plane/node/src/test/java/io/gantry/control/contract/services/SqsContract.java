@@ -1,5 +1,6 @@
 package io.gantry.control.contract.services;
 
+import io.gantry.control.contract.Example;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
@@ -53,12 +54,23 @@ final class SqsContract extends ServiceContract<SqsClient> {
     }
 
     private void moveTasks() {
-        write(c -> c.startMessageMoveTask(r -> r.sourceArn(deadLetterQueue())));
-        write(c -> c.cancelMessageMoveTask(
+        readsAndDeletes(write(c -> c.startMessageMoveTask(r -> r.sourceArn(deadLetterQueue()))))
+                .needs("sqs:SendMessage", () -> arn("a"))
+                .notFound("ResourceNotFoundException");
+        readsAndDeletes(write(c -> c.cancelMessageMoveTask(
                         r -> r.taskHandle(client().startMessageMoveTask(it -> it.sourceArn(deadLetterQueue()))
-                                .taskHandle())))
-                .target(queue);
-        read(c -> c.listMessageMoveTasks(r -> r.sourceArn(queue.arn())));
+                                .taskHandle()))))
+                .target(queue)
+                .notFound("ResourceNotFoundException");
+        read(c -> c.listMessageMoveTasks(r -> r.sourceArn(queue.arn())))
+                .needs("sqs:GetQueueAttributes", queue::arn)
+                .notFound("ResourceNotFoundException");
+    }
+
+    private Example readsAndDeletes(Example example) {
+        return example.needs("sqs:ReceiveMessage", queue::arn)
+                .needs("sqs:DeleteMessage", queue::arn)
+                .needs("sqs:GetQueueAttributes", queue::arn);
     }
 
     private String deadLetterQueue() {

@@ -259,7 +259,9 @@ final class SqsTest extends QueueCases {
         String flooded = queue("flooded", Map.of());
         String other = queue("other", Map.of());
         String mebibyte = "x".repeat(1 << 20);
-        IntStream.range(0, 410).forEach(_ -> send(flooded, null, mebibyte));
+        IntStream.range(0, 3).forEach(_ -> send(flooded, null, mebibyte));
+        database.execute(
+                "SET search_path = gantry_sqs; SELECT send(queue, ARRAY[gen_random_uuid()], '{}', '{}', '{0}', ARRAY[attributes], ARRAY[body]) FROM (SELECT * FROM messages LIMIT 1) first, generate_series(1, 407)");
         node.time.advance(Duration.ofSeconds(5));
         assertThatThrownBy(() -> send(flooded, null, "more"))
                 .isInstanceOf(OverLimitException.class)

@@ -4,8 +4,8 @@ import static io.gantry.control.services.sqs.api.QueueApi.INVALID;
 
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestMembers;
-import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.message.Messages;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -115,6 +115,7 @@ public record MoveTaskApi(Queues queues) {
     }
 
     private static SdkPojo cancel(RequestContext context, CancelMessageMoveTaskRequest request) {
+        var _ = queue(context, "TaskHandle", context.arn("sqs", sourceOf(request)));
         var task = context.resources(MOVE_TASKS).update(request.taskHandle(), row -> {
             new ErrorType("UnsupportedOperation").unless(row.model().isActive(), "Only active tasks can be cancelled.");
             return row.withModel(row.model().advanced(0, MoveTask.Status.CANCELLING, null));

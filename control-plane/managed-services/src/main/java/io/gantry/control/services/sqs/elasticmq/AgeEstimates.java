@@ -1,8 +1,8 @@
 package io.gantry.control.services.sqs.elasticmq;
 
 import io.gantry.control.aws.RegionLoop.Scope;
-import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.message.Messages;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.gantry.control.services.sqs.elasticmq;
 
-import static io.gantry.control.services.sqs.core.Messages.GROUP;
-import static io.gantry.control.services.sqs.core.Messages.SENT;
-import static io.gantry.control.services.sqs.core.Messages.TRACE;
+import static io.gantry.control.services.sqs.message.Messages.GROUP;
+import static io.gantry.control.services.sqs.message.Messages.SENT;
+import static io.gantry.control.services.sqs.message.Messages.TRACE;
 
-import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.message.Messages;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

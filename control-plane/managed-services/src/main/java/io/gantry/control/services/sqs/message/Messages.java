@@ -1,9 +1,10 @@
-package io.gantry.control.services.sqs.core;
+package io.gantry.control.services.sqs.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.wire.Hash;
+import io.gantry.control.services.sqs.core.QueueRow;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
