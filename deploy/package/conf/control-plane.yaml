@@ -62,8 +62,12 @@ data-dir: /var/lib/gantry/control-plane
 # Other images for databases and caches. The same on all nodes.
 #engine-images: ["postgres:17=registry.example.com/postgres:17"]
 
-# MiB for each engine of SQS, or an ElasticMQ that you run. The same on all nodes.
+# MiB of memory and GiB of storage for each engine of SQS. The same on all nodes.
 #sqs-memory: 1024
+#sqs-storage: 20
+
+# A PostgreSQL, or else an ElasticMQ, that you run for SQS. The same on all nodes.
+#sqs-database: postgresql://gantry:PASSWORD@db.example.com/queues?sslmode=require
 #sqs-engine: https://queues.example.com:9324
 #sqs-ca-file: /etc/ssl/certs/ca-certificates.crt
 
