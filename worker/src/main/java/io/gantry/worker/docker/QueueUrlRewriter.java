@@ -20,6 +20,8 @@ record QueueUrlRewriter(Supplier<Set<String>> nodes) {
     private static final Pattern ORIGIN = Pattern.compile(
             "https?://((?:[\\w.-]{1,253}+|\\[[0-9A-Fa-f:.]{2,45}+])(:\\d{1,5})?)(?=/\\d{12}/[\\w-]{1,80}+(?:\\.fifo)?+(?![\\w./]))");
 
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+");
+
     void apply(CreateContainerCmd command) {
         if (command.getEnv() != null) {
             command.withEnv(rewrite(command.getEnv()));
@@ -41,11 +43,13 @@ record QueueUrlRewriter(Supplier<Set<String>> nodes) {
                 .toList();
     }
 
-    /** A node has names that the worker does not know, such as localhost, so its port suffices. */
+    /** A caller on a node's machine may have used the loopback. */
     private boolean isNode(String authority, @Nullable String port) {
         return nodes.get().stream()
-                .anyMatch(node -> port == null
-                        ? node.replaceFirst(":(80|443)$", "").equalsIgnoreCase(authority)
-                        : node.endsWith(port));
+                .anyMatch(node -> node.equalsIgnoreCase(authority)
+                        || (port == null
+                                ? node.replaceFirst(":(80|443)$", "").equalsIgnoreCase(authority)
+                                : node.endsWith(port)
+                                        && LOOPBACK.matcher(authority).matches()));
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** FunctionsIT calls a rewritten URL with the SDK for JavaScript. */
 final class QueueUrlRewriterTest {
     private final QueueUrlRewriter rewriter =
-            new QueueUrlRewriter(() -> Set.of("127.0.0.1:8700", "127.0.0.1:8703", "gantry.example.com"));
+            new QueueUrlRewriter(() -> Set.of("127.0.0.1:8700", "127.0.0.1:8703", "n1:8700", "gantry.example.com"));
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -29,6 +29,7 @@ final class QueueUrlRewriterTest {
     @ValueSource(
             strings = {
                 "https://sqs.us-east-1.amazonaws.com/123456789012/jobs",
+                "http://other-installation:8700/000000000000/jobs",
                 "http://localhost:9324/000000000000/jobs",
                 "http://127.0.0.1:700/000000000000/jobs",
                 "http://127.0.0.1:8700",

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.control.TestEngines;
 import io.gantry.control.TestNode;
 import io.gantry.control.TestPostgres;
+import io.gantry.control.services.ecs.stream.TaskCommands;
+import io.gantry.control.services.sqs.core.SqsState;
+import io.gantry.control.services.sqs.postgres.Database;
+import io.gantry.control.services.sqs.postgres.StoredQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -179,6 +184,8 @@ final class SqsTest extends QueueCases {
         assertThat(attempt.apply("one")).hasSize(2).isEqualTo(first);
         advance(Duration.ofSeconds(20));
         assertThat(attempt.apply("two")).isEmpty();
+        release(jobs, first.getFirst());
+        assertThat(attempt.apply("one")).isEmpty();
         assertThatThrownBy(() -> attempt.apply("a b")).hasMessageContaining("ReceiveRequestAttemptId");
     }
 
@@ -227,6 +234,53 @@ final class SqsTest extends QueueCases {
                 .extracting(Message::body)
                 .containsExactly("1", "2", "3");
         assertThat(receive(two)).extracting(Message::body).containsExactly("4");
+    }
+
+    @Test
+    void aMoveTaskWaitsForAMessageInFlight() {
+        String dead = queue("dead", Map.of());
+        String jobs = queue("jobs", redrivenTo("dead", Map.of()));
+        send(dead, null, "a", "b");
+        receive(dead, 1);
+        sqs.startMessageMoveTask(r -> r.sourceArn(ARN + "dead").destinationArn(ARN + "jobs"));
+        send(dead, null, "later");
+        advance(Duration.ofSeconds(5));
+        assertThat(lastTask("dead").status()).isEqualTo("RUNNING");
+        advance(Duration.ofSeconds(30));
+        assertThat(lastTask("dead").status()).isEqualTo("COMPLETED");
+        assertThat(receive(jobs)).extracting(Message::body).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void aMessageFromElasticMqIsStoredOnceAndBeforeLaterOnesUnlessItWasDeleted() {
+        String jobs = queue("jobs.fifo", FIFO);
+        send(jobs, "g", "new");
+        var stored = new StoredQueue(
+                new Database(node.context, new TaskCommands(), database.url()),
+                node.log.state().realm().home(),
+                SqsState.QUEUES.find(node.log.state(), "jobs.fifo"));
+        List<Message> old = Stream.of("1", "2", "3", "4")
+                .map(body -> Message.builder()
+                        .messageId(UUID.randomUUID().toString())
+                        .body(body)
+                        .attributesWithStrings(Map.of(
+                                "MessageGroupId",
+                                "g",
+                                "MessageDeduplicationId",
+                                body,
+                                "ApproximateReceiveCount",
+                                "3",
+                                "SentTimestamp",
+                                Long.toString(System.currentTimeMillis())))
+                        .build())
+                .toList();
+        stored.importAll(old.subList(0, 2));
+        stored.deleteImported(List.of(old.get(0).messageId(), old.get(2).messageId()));
+        stored.importAll(old);
+        assertThat(receive(jobs))
+                .extracting(
+                        each -> each.body() + '/' + each.attributesAsStrings().get("ApproximateReceiveCount"))
+                .containsExactly("2/3", "4/3", "new/1");
     }
 
     private ListMessageMoveTasksResultEntry lastTask(String queue) {

@@ -4,8 +4,10 @@ import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -101,8 +103,14 @@ public record ServerCopy(State state, String serverId, int number) {
                 || (worker != null && !isShared() && worker.lost() && worker.lostAtMillis() <= beforeMillis);
     }
 
-    /** Whether its data is on the disk of a worker that was deregistered. */
-    public boolean isDeregistered() {
+    /** Whether its worker was deregistered before a final snapshot had its data. */
+    public boolean isGone() {
+        EbsVolume volume = volume();
+        Resource<EbsSnapshot> last = volume == null ? null : Snapshots.finalOf(state, volume);
+        return isDeregistered() && (last == null || !last.model().completed());
+    }
+
+    private boolean isDeregistered() {
         Worker worker = worker();
         return !isEmpty() && !isShared() && (worker == null || worker.status() == Worker.Status.INACTIVE);
     }

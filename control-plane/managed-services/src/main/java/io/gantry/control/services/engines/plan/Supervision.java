@@ -100,7 +100,8 @@ public final class Supervision {
         boolean forced = spec.intent().failovers() > server.failovers();
         Task standbyTask = view.standby().task();
         Roles next;
-        if ((forced || spec.holdsQueues()) && view.primary().isLost(0)) {
+        if ((forced && view.primary().isLost(0))
+                || (spec.holdsQueues() && view.primary().isGone())) {
             next = Failover.rescue(roles, seen);
         } else if (standbyTask != null
                 && !standbyTask.wanted()

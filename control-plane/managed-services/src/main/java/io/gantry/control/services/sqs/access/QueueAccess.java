@@ -39,6 +39,12 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
         return context.log().state();
     }
 
+    /** The call to the engine may have used up the request's time for the log. */
+    private State freshState() {
+        context.log().restartTimeout();
+        return context.log().fresh();
+    }
+
     private EngineQueue old() {
         return queues.elasticMq().open(context.region(), row, true);
     }
@@ -82,7 +88,7 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
         if (sendsToElasticMq(state())) {
             SendMessageBatchResponse sent = old().send(entries);
             // The sender's next message may go to the store, so this one must be there first. Its copy is a duplicate.
-            if (!row.model().isFifo() || sendsToElasticMq(context.log().fresh())) {
+            if (!row.model().isFifo() || sendsToElasticMq(freshState())) {
                 return sent;
             }
         }
@@ -97,9 +103,7 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
         while (queues.elasticMq().serves(state())) {
             int left = Math.clamp(Math.round((end - System.nanoTime()) / 1e9), 0, waitSeconds);
             List<Message> received = old().receive(max, visibilitySeconds, Math.min(left, MAX_ENGINE_WAIT_SECONDS));
-            if (!received.isEmpty()
-                    && row.model().isFifo()
-                    && isMoving(context.log().fresh())) {
+            if (!received.isEmpty() && row.model().isFifo() && isMoving(freshState())) {
                 // Earlier messages of their groups may be in the store by now.
                 var _ = old().changeVisibility(received.stream()
                         .map(each -> ChangeMessageVisibilityBatchRequestEntry.builder()
@@ -134,11 +138,21 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
                 DeleteMessageBatchRequestEntry::id,
                 DeleteMessageBatchRequestEntry::receiptHandle,
                 StoredQueue::delete,
-                EngineQueue::delete);
+                this::deleteFromBoth);
         if (row.model().isFifo() && !queues.elasticMq().serves(state())) {
             announce();
         }
         return failed;
+    }
+
+    /** A message whose visibility timeout has ended may have moved. */
+    private List<BatchResultErrorEntry> deleteFromBoth(EngineQueue old, List<DeleteMessageBatchRequestEntry> entries) {
+        if (!queues.elasticMq().serves(state())) {
+            stored().deleteImported(entries.stream()
+                    .map(each -> EngineQueue.messageIdOf(each.receiptHandle()))
+                    .toList());
+        }
+        return old.delete(entries);
     }
 
     /** Returns the entries that failed. */

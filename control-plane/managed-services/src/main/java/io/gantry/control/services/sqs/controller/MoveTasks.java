@@ -14,11 +14,15 @@ import io.gantry.control.services.sqs.postgres.StoredQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Runs the move tasks of an account and region. Each step moves the messages of one second. */
 public record MoveTasks(Queues queues) implements BlockingStep {
     public static final Duration PERIOD = Duration.ofSeconds(1);
 
+    private static final Logger log = LoggerFactory.getLogger(MoveTasks.class);
     private static final int DEFAULT_PER_SECOND = 2_000;
     private static final int BATCH = 100;
     private static final Duration RETENTION = Duration.ofDays(1);
@@ -65,19 +69,23 @@ public record MoveTasks(Queues queues) implements BlockingStep {
         var queue = new StoredQueue(queues.database(), scope.region(), source);
         int max = Objects.requireNonNullElse(task.maxPerSecond(), DEFAULT_PER_SECOND);
         int moved = 0;
-        StoredQueue.Redriven last;
-        do {
-            last = queue.redrive(
-                    Math.min(BATCH, max - moved),
-                    task.below(),
-                    destination == null ? null : destination.model(),
-                    targets);
-            moved += last.moved();
-        } while (last.moved() > 0 && last.unknownSource() == null && moved < max);
-        targets.forEach(each -> queues.polls(scope.region()).announce(each.id()));
-        if (last.unknownSource() != null) {
-            return task.advanced(moved, Status.FAILED, "CouldNotDetermineMessageSource");
+        Status status = Status.RUNNING;
+        try {
+            StoredQueue.Redriven last;
+            do {
+                last = queue.redrive(
+                        Math.min(BATCH, max - moved),
+                        task.below(),
+                        destination == null ? null : destination.model(),
+                        targets);
+                moved += last.moved();
+            } while (last.moved() > 0 && last.remaining() && moved < max);
+            status =
+                    last.unknownSource() != null ? Status.FAILED : last.remaining() ? Status.RUNNING : Status.COMPLETED;
+        } catch (AwsServiceException unavailable) {
+            log.atDebug().setCause(unavailable).log("a move task waits");
         }
-        return task.advanced(moved, moved == 0 ? Status.COMPLETED : Status.RUNNING, null);
+        targets.forEach(each -> queues.polls(scope.region()).announce(each.id()));
+        return task.advanced(moved, status, status == Status.FAILED ? "CouldNotDetermineMessageSource" : null);
     }
 }

@@ -78,9 +78,9 @@ public final class QueueMigration implements BlockingStep {
         if (store.phase() == MessageStore.Phase.PREPARING) {
             new StoreContents(queues.database(), scope.region()).cleanUp();
             long now = scope.node().clock().nowMillis();
-            return store.in(MessageStore.Phase.SERVING, now).with(new Migration(now, List.of(), List.of()));
+            return store.in(MessageStore.Phase.SERVING, now).with(Migration.since(now));
         }
-        if (EngineTask.member(scope.state()).isDeregistered()) {
+        if (EngineTask.member(scope.state()).isGone()) {
             return store.with(null);
         }
         if (nowMillis - migration.sinceMillis() < Migration.DELAY_MILLIS) {
@@ -143,6 +143,9 @@ public final class QueueMigration implements BlockingStep {
                 }
             }
         }
-        return complete == numberOfQueues ? null : new Migration(migration.sinceMillis(), held, released);
+        boolean empty = complete == numberOfQueues;
+        return empty && migration.closing()
+                ? null
+                : new Migration(migration.sinceMillis(), held, released, empty || migration.closing());
     }
 }

@@ -13,7 +13,6 @@ import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import io.gantry.control.services.sqs.elasticmq.EngineTask;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -70,6 +69,6 @@ public record StoreController(EngineSettings settings) implements BlockingStep {
                         settings.queueMemoryMib(),
                         settings.queueStorageGib(),
                         settings.queueDatabase() != null ? null : new Passwords(password.get(), password.get()),
-                        migrates ? new MessageStore.Migration(0, List.of(), List.of()) : null));
+                        migrates ? MessageStore.Migration.since(0) : null));
     }
 }

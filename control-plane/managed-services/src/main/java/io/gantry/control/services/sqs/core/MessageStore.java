@@ -35,13 +35,18 @@ public record MessageStore(
      * @param sinceMillis when receives switched to the store
      * @param held the engine names of the FIFO queues that are held
      * @param released the same for those whose messages have all moved
+     * @param closing whether new queues skip ElasticMQ too, so that it can be removed once it is empty
      */
-    public record Migration(long sinceMillis, List<String> held, List<String> released) {
+    public record Migration(long sinceMillis, List<String> held, List<String> released, boolean closing) {
         /** The first message moves this long after the switch, when ElasticMQ's long polls have ended. */
         public static final long DELAY_MILLIS = 6_000;
 
+        public static Migration since(long millis) {
+            return new Migration(millis, List.of(), List.of(), false);
+        }
+
         public boolean forwards(QueueRow queue) {
-            return holds(queue) && !held.contains(queue.engineName());
+            return !closing && holds(queue) && !held.contains(queue.engineName());
         }
 
         /** Whether only the messages from ElasticMQ may be delivered. */

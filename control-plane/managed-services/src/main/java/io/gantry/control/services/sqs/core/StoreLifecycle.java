@@ -199,7 +199,7 @@ public final class StoreLifecycle implements ServerOwner {
         return server != null
                 && server.model().roles().members().stream()
                         .map(number -> new ServerCopy(state, row.id(), number))
-                        .allMatch(member -> member.isDeregistered()
+                        .allMatch(member -> member.isGone()
                                 || (member.number() != server.model().roles().primary() && member.isEmpty()));
     }
 

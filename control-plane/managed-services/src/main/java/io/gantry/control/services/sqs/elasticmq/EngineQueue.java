@@ -45,11 +45,15 @@ import software.amazon.awssdk.services.sqs.model.SetQueueAttributesResponse;
  */
 public record EngineQueue(QueueEngine engine, AccountRegion region, Resource<QueueRow> row, boolean waits) {
     private static final Set<String> MISSING = Set.of("QueueDoesNotExist", "NonExistentQueue");
-    private static final Pattern RECEIPT = Pattern.compile("[0-9a-f-]{36}#[0-9a-f-]{36}");
+    private static final Pattern RECEIPT = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}#[0-9a-f-]{36}");
     private static final long MAX_DISCARD_MILLIS = 2_000;
 
     public static boolean isReceipt(String handle) {
         return RECEIPT.matcher(handle).matches();
+    }
+
+    public static String messageIdOf(String receipt) {
+        return receipt.substring(0, receipt.indexOf('#'));
     }
 
     private String url() {

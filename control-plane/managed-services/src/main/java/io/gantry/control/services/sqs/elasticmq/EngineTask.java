@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.api.service.ManagedServices;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.engines.client.EngineSettings;
@@ -70,7 +71,9 @@ public final class EngineTask {
     /** The engine answers before it has loaded its queues. */
     public static boolean isRestoring(State state, long nowMillis) {
         var task = member(state).task();
-        return task != null && nowMillis - task.times().createdAt() < RESTORE_MILLIS;
+        return task != null
+                && (task.last() != Task.Status.RUNNING
+                        || nowMillis - task.times().startedAt() < RESTORE_MILLIS);
     }
 
     public static List<Command> plan(State state, EngineSettings settings, LongSupplier deployment) {

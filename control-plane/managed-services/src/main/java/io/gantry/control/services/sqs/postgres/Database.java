@@ -172,11 +172,12 @@ public final class Database {
         ServerCopy primary = StoreLifecycle.primary(state, store.id());
         Task task = primary == null ? null : primary.task();
         Worker worker = primary == null ? null : primary.worker();
-        if (primary == null
-                || task == null
-                || worker == null
-                || !worker.connected()
-                || task.last() != Task.Status.RUNNING) {
+        if (worker != null && !worker.connected()) {
+            throw new IOException(
+                    "Its worker %s is not connected. Unless a standby takes over, bring that back, or deregister it to give up its messages."
+                            .formatted(worker.id()));
+        }
+        if (primary == null || task == null || worker == null || task.last() != Task.Status.RUNNING) {
             throw new IOException(
                     Objects.requireNonNullElse(StoreLifecycle.obstacle(state, store.id()), "It is starting."));
         }

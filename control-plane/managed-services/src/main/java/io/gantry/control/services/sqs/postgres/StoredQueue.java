@@ -45,8 +45,13 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
     /** The system attributes that have columns. */
     private static final Set<String> COLUMNS = Set.of(Messages.SENT, Messages.RECEIVES, Messages.SOURCE);
 
-    /** The number of messages that a redrive has moved, and the source of one that it could not, if any. */
-    public record Redriven(int moved, @Nullable String unknownSource) {}
+    /**
+     * The result of a redrive.
+     *
+     * @param unknownSource the source of a message that has no target, or null
+     * @param remaining whether there are more messages to move, which may be in flight
+     */
+    public record Redriven(int moved, @Nullable String unknownSource, boolean remaining) {}
 
     static UUID key(String engineName) {
         return UUID.nameUUIDFromBytes(engineName.getBytes(UTF_8));
@@ -167,6 +172,18 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                                 each -> each.attributesAsStrings().get(Messages.SOURCE))));
     }
 
+    /** Deletes messages from ElasticMQ, also those that are about to be imported. */
+    public void deleteImported(List<String> ids) {
+        var _ = database.query(
+                region,
+                Retry.ALWAYS,
+                "SELECT delete_imported(?, ?, ?)",
+                ResultSet::getRow,
+                key(),
+                isFifo(),
+                new ArrayOf("uuid", ids));
+    }
+
     /** The messages have all their attributes. */
     public List<Message> receive(int max, int visibilitySeconds, @Nullable String attemptId) {
         State state = database.state(region);
@@ -283,7 +300,7 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                         region,
                         Retry.NEVER,
                         "SELECT * FROM redrive(?, ?, ?, ?, ?::uuid, ?, ?)",
-                        result -> new Redriven(result.getInt(1), result.getString(2)),
+                        result -> new Redriven(result.getInt(1), result.getString(2), result.getBoolean(3)),
                         key(),
                         max,
                         below,

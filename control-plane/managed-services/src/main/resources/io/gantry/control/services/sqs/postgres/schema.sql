@@ -41,7 +41,7 @@ CREATE TABLE deduplication (
     key text COLLATE "C" PRIMARY KEY,
     id uuid NOT NULL,
     seq bigint NOT NULL,
-    sent_at bigint NOT NULL,
+    sent_at bigint, -- Null if any message with this key is a duplicate.
     expires_at bigint NOT NULL
 ) WITH (autovacuum_vacuum_cost_delay = 0);
 CREATE INDEX ON deduplication (expires_at);
@@ -191,6 +191,17 @@ BEGIN
     PERFORM add_to_totals(q, number, bytes);
 END $$;
 
+CREATE FUNCTION delete_imported(q uuid, fifo boolean, ids uuid[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    seqs bigint[];
+BEGIN
+    WITH imported AS (
+        INSERT INTO deduplication SELECT DISTINCT 'imported ' || q || id, id, 0, NULL::bigint, (SELECT now_ms()) + 86400000 FROM unnest(ids) id
+        ON CONFLICT (key) DO UPDATE SET sent_at = NULL RETURNING seq)
+    SELECT array_agg(seq) INTO seqs FROM imported;
+    PERFORM remove(q, fifo, seqs);
+END $$;
+
 -- Deletes a message that has expired, and moves one that was received too often. Returns whether it did either.
 CREATE FUNCTION discard(m messages, sent_since bigint, max_receives int, dead_letters uuid, arn text)
 RETURNS boolean LANGUAGE plpgsql AS $$
@@ -293,18 +304,20 @@ CREATE FUNCTION change_visibility(q uuid, seconds int[], seqs bigint[], ids uuid
 RETURNS SETOF int LANGUAGE plpgsql AS $$
 DECLARE
     now CONSTANT bigint := now_ms();
+    ended_attempt text;
 BEGIN
     FOR i IN 1 .. cardinality(seqs) LOOP
-        UPDATE messages SET visible_at = now + 1000 * seconds[i], attempt = NULL
-        WHERE seq = seqs[i] AND (queue = q AND id = ids[i] AND receives = counts[i]) IS TRUE;
+        UPDATE messages SET visible_at = now + 1000 * seconds[i]
+        WHERE seq = seqs[i] AND (queue = q AND id = ids[i] AND receives = counts[i]) IS TRUE RETURNING attempt INTO ended_attempt;
         IF NOT FOUND THEN RETURN NEXT i; END IF;
+        IF ended_attempt IS NOT NULL THEN UPDATE messages SET attempt = NULL WHERE attempt = ended_attempt; END IF;
     END LOOP;
 END $$;
 
 -- Sends dead letters as new messages to one destination, or else each to the target of its source.
 -- It stops at a message that has no target, and returns that one's source, which is empty if there is none.
 CREATE FUNCTION redrive(q uuid, max int, below bigint, retention int, destination uuid, sources text[], targets uuid[],
-    OUT moved int, OUT unknown_source text) LANGUAGE plpgsql AS $$
+    OUT moved int, OUT unknown_source text, OUT remaining boolean) LANGUAGE plpgsql AS $$
 DECLARE
     each_seq bigint;
     m messages;
@@ -325,6 +338,7 @@ BEGIN
         PERFORM transfer(m, target);
         moved := moved + 1;
     END LOOP;
+    remaining := (SELECT seq < below FROM messages WHERE queue = q ORDER BY enqueued_at LIMIT 1) IS TRUE;
 END $$;
 
 CREATE FUNCTION has_visible(q uuid) RETURNS boolean LANGUAGE plpgsql AS $$
