@@ -95,15 +95,15 @@ async function describeAll(): Promise<Summary> {
 }
 
 /** All services and workers of the region. */
-export function useSummary() {
-    return useQuery({
-        queryKey: ["ecs", "summary"],
-        queryFn: () =>
-            operate<Summary>("summary").catch((error: unknown) => {
-                orNone(error);
-                return describeAll();
-            }),
+export function loadSummary(): Promise<Summary> {
+    return operate<Summary>("summary").catch((error: unknown) => {
+        orNone(error);
+        return describeAll();
     });
+}
+
+export function useSummary() {
+    return useQuery({ queryKey: ["ecs", "summary"], queryFn: loadSummary });
 }
 
 export const workerState = (worker: WorkerSummary) => (worker.connected ? worker.status : "DISCONNECTED");

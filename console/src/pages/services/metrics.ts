@@ -27,7 +27,7 @@ export interface ChartSpec {
 
 type Metric = NonNullable<MetricDataQuery["MetricStat"]>["Metric"];
 
-const metric = (Namespace: string, MetricName: string, dimensions: Record<string, string>): Metric => ({
+export const metric = (Namespace: string, MetricName: string, dimensions: Record<string, string>): Metric => ({
     Namespace,
     MetricName,
     Dimensions: Object.entries(dimensions).map(([Name, Value]) => ({ Name, Value })),

@@ -55,6 +55,10 @@ class ConsoleIT {
 
     private static void run(String file) throws Exception {
         SharedInstallation shared = SharedInstallation.get();
+        if (file.startsWith("queues")) {
+            // Builds the image of their engine.
+            var _ = new Databases("us-east-1", "postgres");
+        }
         GantryScript gantry = shared.gantry;
         var command = new ArrayList<>(List.of(
                 "env",

@@ -1,13 +1,12 @@
-import { allPages, call, inBatches, listAll } from "../../api/calls";
+import { allPages, call, listAll } from "../../api/calls";
+import { path } from "../../components/format";
 import { Listing } from "../../components/Listing";
-import { Page } from "../../components/Page";
+import { Page, To } from "../../components/Page";
+import { describeQueue } from "./attributes";
 
 async function queues() {
     const urls = await listAll("sqs", "listQueues", {}, "QueueUrls", "NextToken");
-    return inBatches(urls, 1, async ([QueueUrl]) => {
-        const { Attributes } = await call("sqs", "getQueueAttributes", { QueueUrl, AttributeNames: ["All"] });
-        return [{ name: QueueUrl?.split("/").pop(), ...Attributes }];
-    });
+    return Promise.all(urls.map(describeQueue));
 }
 
 export default function Queues() {
@@ -21,7 +20,7 @@ export default function Queues() {
                 empty="Create one with aws sqs create-queue."
                 load={queues}
                 columns={{
-                    Queue: (queue) => queue.name,
+                    Queue: (queue) => <To href={path`/queues/${queue.name}`}>{queue.name}</To>,
                     Waiting: (queue) => queue.ApproximateNumberOfMessages ?? "engine unavailable",
                     "In flight": (queue) => queue.ApproximateNumberOfMessagesNotVisible,
                     Delayed: (queue) => queue.ApproximateNumberOfMessagesDelayed,
