@@ -92,6 +92,9 @@ public final class HazelcastLiveStore implements LiveStore {
         config.setProperty("hazelcast.max.join.seconds", "30");
         config.setProperty("hazelcast.max.no.heartbeat.seconds", "10");
         config.setProperty("hazelcast.graceful.shutdown.max.wait", "1");
+        // Until a node that was cut off has rejoined, it cannot reach the workers of other nodes.
+        config.setProperty("hazelcast.merge.first.run.delay.seconds", "3");
+        config.setProperty("hazelcast.merge.next.run.delay.seconds", "3");
         // Nobody reads what these would gather every few seconds.
         config.setProperty("hazelcast.health.monitoring.level", "OFF");
         config.getMetricsConfig().setEnabled(false);
