@@ -81,6 +81,12 @@ public final class NetworkRules {
                 rejected = Ec2State.GROUPS.notFound(id);
             }
         }
+        for (String id : network.subnets()) {
+            var subnet = Ec2State.SUBNETS.find(state.state(), id);
+            if (subnet != null && !Managed.isVisible(subnet)) {
+                rejected = Ec2State.SUBNETS.notFound(id);
+            }
+        }
         if (rejected == null) {
             return;
         }
