@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.InvalidAttributeValueException;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
+import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 import software.amazon.awssdk.services.sqs.model.QueueNameExistsException;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
@@ -110,6 +111,64 @@ abstract class QueueCases {
     }
 
     @Test
+    void aFifoDeadLetterHasItsIdAsDeduplicationId() {
+        String dead = queue("dead.fifo", Map.of("FifoQueue", "true"));
+        String jobs = queue(
+                "jobs.fifo",
+                Map.of(
+                        "FifoQueue",
+                        "true",
+                        "VisibilityTimeout",
+                        "0",
+                        "RedrivePolicy",
+                        "{\"maxReceiveCount\":1,\"deadLetterTargetArn\":\"" + ARN + "dead.fifo\"}"));
+        String id = sqs.sendMessage(r ->
+                        r.queueUrl(jobs).messageBody("job").messageGroupId("g").messageDeduplicationId("own"))
+                .messageId();
+        assertThat(receive(jobs).getFirst().attributesAsStrings()).containsEntry("MessageDeduplicationId", "own");
+        assertThat(receive(jobs)).isEmpty();
+        assertThat(receive(dead).getFirst().attributesAsStrings()).containsEntry("MessageDeduplicationId", id);
+    }
+
+    @Test
+    void theTraceHeaderOfARequestGoesToMessagesWithoutTheirOwn() {
+        String jobs = queue("jobs", Map.of());
+        var own = MessageSystemAttributeValue.builder()
+                .dataType("String")
+                .stringValue("Root=own")
+                .build();
+        sqs.sendMessageBatch(r -> r.queueUrl(jobs)
+                .entries(
+                        entry("a").build(),
+                        entry("b")
+                                .messageSystemAttributesWithStrings(Map.of("AWSTraceHeader", own))
+                                .build())
+                .overrideConfiguration(it -> it.putHeader("X-Amzn-Trace-Id", "Root=request")));
+        sqs.sendMessage(r -> r.queueUrl(jobs)
+                .messageBody("c")
+                .overrideConfiguration(it -> it.putHeader("X-Amzn-Trace-Id", "x".repeat(1_025))));
+        assertThat(receive(jobs))
+                .extracting(
+                        each -> each.body() + ' ' + each.attributesAsStrings().get("AWSTraceHeader"))
+                .containsExactlyInAnyOrder("a Root=request", "b Root=own", "c null");
+    }
+
+    @Test
+    void attributeNamesSelectTheAttributesOfAMessage() {
+        String jobs = queue("jobs", Map.of());
+        sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("job"));
+        String path = "/123456789012/jobs";
+        assertThat(query(path, "ReceiveMessage&AttributeName.1=ApproximateReceiveCount"))
+                .contains("<Name>ApproximateReceiveCount</Name><Value>1<")
+                .doesNotContain("SentTimestamp");
+        assertThat(query(path, "GetQueueAttributes&AttributeName.1=SentTimestamp"))
+                .contains("<Code>InvalidAttributeName<");
+        assertThatThrownBy(() -> receive(null)).hasMessageContaining("must contain the parameter QueueUrl");
+        assertThatThrownBy(() -> sqs.getQueueAttributes(r -> r.attributeNamesWithStrings("All")))
+                .hasMessageContaining("must contain the parameter QueueUrl");
+    }
+
+    @Test
     void messagesExpireWithoutAConsumer() {
         String jobs = queue("jobs", Map.of("MessageRetentionPeriod", "60"));
         sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("old"));
@@ -129,10 +188,18 @@ abstract class QueueCases {
                                 .entries(
                                         entry("a").messageBody("é".repeat(513)).build(),
                                         entry("b").messageBody("\0").build(),
-                                        entry("c").build()))
+                                        entry("c").build(),
+                                        entry("d")
+                                                .messageAttributes(Map.of(
+                                                        "a",
+                                                        MessageAttributeValue.builder()
+                                                                .dataType("String")
+                                                                .stringValue("\0")
+                                                                .build()))
+                                                .build()))
                         .failed())
                 .extracting(BatchResultErrorEntry::code)
-                .containsExactly("InvalidParameterValue", "InvalidMessageContents");
+                .containsExactly("InvalidParameterValue", "InvalidMessageContents", "InvalidParameterValue");
         assertThat(receive(jobs)).extracting(Message::body).containsExactly("c");
         sqs.purgeQueue(r -> r.queueUrl(jobs));
         assertThat(receive(jobs)).isEmpty();

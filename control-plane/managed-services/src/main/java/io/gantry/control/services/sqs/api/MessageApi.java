@@ -17,7 +17,9 @@ import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.message.Messages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
@@ -35,6 +37,7 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchResultEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageRequest;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageResponse;
 import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.ReceiveMessageResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequest;
@@ -73,7 +76,11 @@ public record MessageApi(Queues queues) {
         data(service.read(
                 ChangeMessageVisibilityBatchRequest.class,
                 (context, request) -> changeVisibility(context, request, request.entries())));
-        service.read(ReceiveMessageRequest.class, this::receive).on(QUEUE);
+        // The model allows only attributes of queues in AttributeNames, but AWS takes those of messages there.
+        service.read(ReceiveMessageRequest.class, this::receive)
+                .on(QUEUE)
+                .unvalidated()
+                .validates(request -> MessageRules.requireQueueUrl(request.queueUrl()));
     }
 
     private static <Q extends SdkPojo> Operation<Q> data(Operation<Q> operation) {
@@ -126,7 +133,7 @@ public record MessageApi(Queues queues) {
         for (var entry : entries) {
             try {
                 MessageRules.validate(queue.row().model(), entry);
-                valid.add(entry);
+                valid.add(withTraceHeader(entry, context.caller().header("x-amzn-trace-id")));
             } catch (AwsServiceException invalid) {
                 failed.add(Messages.failure(
                         entry.id(),
@@ -146,6 +153,22 @@ public record MessageApi(Queues queues) {
                         .toList())
                 .failed(failed)
                 .build();
+    }
+
+    /** The message's own attribute takes precedence over the header of its request. */
+    private static SendMessageBatchRequestEntry withTraceHeader(
+            SendMessageBatchRequestEntry message, @Nullable String header) {
+        if (header == null
+                || header.isEmpty()
+                || header.length() > MessageRules.MAX_TRACE_LENGTH
+                || message.messageSystemAttributesAsStrings().containsKey(Messages.TRACE)) {
+            return message;
+        }
+        var value = MessageSystemAttributeValue.builder()
+                .dataType("String")
+                .stringValue(header)
+                .build();
+        return message.copy(it -> it.messageSystemAttributesWithStrings(Map.of(Messages.TRACE, value)));
     }
 
     private DeleteMessageBatchResponse delete(

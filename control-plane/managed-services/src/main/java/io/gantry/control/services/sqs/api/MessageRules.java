@@ -21,6 +21,7 @@ final class MessageRules {
     static final int MAX_BATCH = 10;
     static final int MAX_BYTES = 1 << 20;
     static final int MAX_VISIBILITY_SECONDS = 43_200;
+    static final int MAX_TRACE_LENGTH = 1_024;
     private static final ErrorType MISSING = new ErrorType("MissingParameter");
     private static final Pattern ENTRY_ID = Pattern.compile("[\\w-]{1,80}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{1,128}");
@@ -45,6 +46,10 @@ final class MessageRules {
         return given;
     }
 
+    static void requireQueueUrl(@Nullable String url) {
+        MISSING.unless(url != null, "The request must contain the parameter QueueUrl.");
+    }
+
     static void validateBatch(SdkPojo request) {
         List<String> ids = RequestMembers.texts(request, "Entries.Id");
         new ErrorType("EmptyBatchRequest").unless(!ids.isEmpty(), "There should be at least one entry in the request.");
@@ -64,10 +69,7 @@ final class MessageRules {
         INVALID.unless(
                 Messages.size(message) <= max,
                 "One or more parameters are invalid. Reason: Message must be shorter than " + max + " bytes.");
-        new ErrorType("InvalidMessageContents")
-                .unless(
-                        message.messageBody().codePoints().allMatch(MessageRules::isAllowed),
-                        "The message has a character outside #x9 | #xA | #xD | #x20 to #xD7FF | #xE000 to #xFFFD | #x10000 to #x10FFFF.");
+        validateCharacters(new ErrorType("InvalidMessageContents"), "The message", message.messageBody());
         var _ = range("DelaySeconds", message.delaySeconds(), 0, 0, queue.isFifo() ? 0 : 900);
         INVALID.unless(message.messageAttributes().size() <= MAX_BATCH, "A message can have at most 10 attributes.");
         message.messageAttributes()
@@ -75,10 +77,12 @@ final class MessageRules {
                         (name, value) -> INVALID.unless(
                                 isValidAttribute(name, value),
                                 "A message attribute needs a name of letters, digits and ._-, and a non-empty value of its type: String, Number or Binary."));
+        message.messageAttributes()
+                .forEach((name, value) -> validateCharacters(INVALID, "The attribute " + name, value.stringValue()));
         message.messageSystemAttributesAsStrings().forEach((name, value) -> {
             boolean isTraceHeader = name.equals(Messages.TRACE)
                     && value.stringValue() != null
-                    && value.stringValue().length() <= 1_024;
+                    && value.stringValue().length() <= MAX_TRACE_LENGTH;
             INVALID.unless(
                     isTraceHeader, "The only system attribute is AWSTraceHeader, a string of at most 1024 characters.");
         });
@@ -106,6 +110,13 @@ final class MessageRules {
                 && Messages.bytes(value).length > 0
                 && (!value.dataType().startsWith("Number")
                         || NUMBER.matcher(value.stringValue()).matches());
+    }
+
+    private static void validateCharacters(ErrorType error, String subject, @Nullable String text) {
+        error.unless(
+                text == null || text.codePoints().allMatch(MessageRules::isAllowed),
+                subject
+                        + " has a character outside #x9 | #xA | #xD | #x20 to #xD7FF | #xE000 to #xFFFD | #x10000 to #x10FFFF.");
     }
 
     private static boolean isAllowed(int c) {

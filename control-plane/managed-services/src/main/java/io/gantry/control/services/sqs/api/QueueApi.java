@@ -70,7 +70,10 @@ public record QueueApi(Queues queues) {
                 .restricts("Attributes", attributes);
         service.writeVoid(DeleteQueueRequest.class, QueueApi::delete).on(QUEUE);
         service.writeVoid(PurgeQueueRequest.class, QueueApi::purge).on(QUEUE);
-        service.read(GetQueueAttributesRequest.class, this::attributes).on(QUEUE);
+        service.read(GetQueueAttributesRequest.class, this::attributes)
+                .on(QUEUE)
+                .unvalidated()
+                .validates(request -> MessageRules.requireQueueUrl(request.queueUrl()));
         service.read(GetQueueUrlRequest.class, QueueApi::getUrl).on(QUEUE);
         service.read(
                 ListQueuesRequest.class,

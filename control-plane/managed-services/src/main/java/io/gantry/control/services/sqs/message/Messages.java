@@ -68,9 +68,14 @@ public final class Messages {
                 .build();
     }
 
-    /** The message with only the attributes that a receiver names. */
+    /**
+     * The message with only the attributes that a receiver names. A FIFO dead letter has its id as deduplication id.
+     */
     public static Message select(Message message, List<String> systemNames, List<String> names) {
         var system = new TreeMap<>(message.attributesAsStrings());
+        if (system.containsKey(SOURCE)) {
+            system.replace(DEDUPLICATION, message.messageId());
+        }
         system.keySet().removeIf(name -> !isNamed(name, systemNames));
         var own = new TreeMap<>(message.messageAttributes());
         own.keySet().removeIf(name -> !isNamed(name, names));
