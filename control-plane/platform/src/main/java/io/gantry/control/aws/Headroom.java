@@ -26,6 +26,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         BYTES,
         SECONDS,
         ADDRESSES,
+        COPIES,
         COUNT
     }
 
@@ -80,6 +81,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         String state = switch (kind.unit()) {
             case BYTES -> "has " + Sizes.format(remaining) + " left";
             case ADDRESSES -> "has " + remaining + (remaining == 1 ? " address left" : " addresses left");
+            case COPIES -> "has " + remaining + (remaining == 1 ? " copy" : " copies");
             case COUNT -> "has room for " + remaining + " more";
             case SECONDS ->
                 remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";

@@ -22,6 +22,7 @@ import io.gantry.control.services.sqs.controller.QueueMigration;
 import io.gantry.control.services.sqs.controller.QueueMonitor;
 import io.gantry.control.services.sqs.controller.StoreController;
 import io.gantry.control.services.sqs.core.SqsState;
+import io.gantry.control.services.sqs.core.StoreLifecycle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,24 @@ public final class SqsModule implements ServiceModule {
 
     private Controller loop(Duration period, Predicate<State> active, Supplier<RegionLoop.Step> steps) {
         return new RegionLoop(node, new RegionLoop.Job(node.loops().leader(), period, active, false, steps));
+    }
+
+    @Override
+    public Stream<Headroom> headroom(State root) {
+        return root.everywhere()
+                .flatMap(region -> Stream.ofNullable(SqsState.store(region))
+                        .flatMap(store -> Stream.ofNullable(StoreLifecycle.whyUnreplicated(region, store)))
+                        .map(cause -> new Headroom(
+                                        new Headroom.Kind(
+                                                "queue_copies",
+                                                Headroom.Unit.COPIES,
+                                                "the storage of the queues",
+                                                cause),
+                                        "",
+                                        null,
+                                        1,
+                                        2)
+                                .in(region)));
     }
 
     /** Only the leader measures. */

@@ -35,7 +35,7 @@ public final class QueueMonitor implements BlockingStep {
     private static final Headroom.Kind STORAGE = new Headroom.Kind(
             "queue_storage",
             Headroom.Unit.BYTES,
-            "The storage of the queues",
+            "the storage of the queues",
             "consume or purge messages, or raise the setting sqs-storage.");
     private static final long MAX_DELETING_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long CLEAN_UP_MILLIS = 10_000;

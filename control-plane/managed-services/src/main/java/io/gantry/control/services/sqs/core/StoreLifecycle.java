@@ -22,6 +22,7 @@ import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Passwords;
+import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerOwner;
@@ -30,6 +31,7 @@ import io.gantry.control.services.sqs.core.MessageStore.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +127,20 @@ public final class StoreLifecycle implements ServerOwner {
                         .limit(needed)
                         .count()
                 == needed;
+    }
+
+    /** Why the messages have no second copy although they could; null if they have one, or no worker can hold it. */
+    public static @Nullable String whyUnreplicated(State state, Resource<MessageStore> row) {
+        Resource<Server> server = EngineState.SERVERS.find(state, row.id());
+        String obstacle = Objects.requireNonNullElse(obstacle(state, row.id()), "");
+        if (row.model().migration() != null) {
+            return ("its messages are moving from ElasticMQ to PostgreSQL. " + obstacle).strip();
+        }
+        return server == null
+                        || server.model().roles().replication() == Roles.Replication.IN_SYNC
+                        || !hasSecondWorker(state, row.id())
+                ? null
+                : ("it waits for its standby. " + obstacle).strip();
     }
 
     private static ServerSpec spec(State state, Resource<MessageStore> row, Passwords passwords) {
