@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds an earlier release from the repository's history, once, for UpgradeIT.
+# Builds an earlier release from the repository's history, once, for the upgrade tests.
 # Usage: build-old-release.sh RELEASE DIRECTORY, with JDK 25 in JAVA_HOME. The result is the release's
 # launcher script, DIRECTORY/gantry, and its program, DIRECTORY/distribution.
 set -euo pipefail
@@ -9,6 +9,7 @@ target=${2:?Usage: build-old-release.sh RELEASE DIRECTORY}
 case $release in
     0.1.0) commit=b6f47ad1064df0c833055f7899572c3e161979e5 ;;
     0.2.0) commit=aa3c737a3901253b4ca51e9706da9708e0b3bfdc ;;
+    0.3.0) commit=d275ba15d7ce971720d4860dbfebf698451376da ;;
     *)
         printf 'There is no release %s.\n' "$release" >&2
         exit 2

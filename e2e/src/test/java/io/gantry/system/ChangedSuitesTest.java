@@ -54,10 +54,21 @@ final class ChangedSuitesTest {
 
     @Test
     void aMovedFileSelectsTheSuitesOfBothPaths() throws Exception {
-        Files.createDirectory(repository.resolve("bench"));
-        git("mv", QUEUE_API, "bench/QueueApi.java");
+        Files.createDirectory(repository.resolve("simulator"));
+        git("mv", QUEUE_API, "simulator/QueueApi.java");
         assertThat(changedSuites())
-                .containsExactlyInAnyOrder("default", "queues", "functions", "fuzz", "tools", "release");
+                .containsExactlyInAnyOrder(
+                        "default",
+                        "queues",
+                        "queue-faults",
+                        "functions",
+                        "fuzz",
+                        "tools",
+                        "maintenance",
+                        "release",
+                        "simulation",
+                        "mutants1",
+                        "mutants2");
     }
 
     @Test

@@ -67,6 +67,10 @@ final class UpgradeInstallation implements AutoCloseable {
         }
     }
 
+    void buildImages(String... engines) throws Exception {
+        Databases.buildImages(current, engines);
+    }
+
     /** Runs a command of the old release, which must succeed, and returns its output. */
     String old(String... arguments) throws Exception {
         return output(old.runScript(oldRelease.resolve("gantry"), arguments));
