@@ -237,6 +237,21 @@ final class SqsTest extends QueueCases {
     }
 
     @Test
+    void theReceiveCountContinuesInADeadLetterQueueAndBeginsAgainAfterAMove() {
+        String dead = queue("dead", Map.of("VisibilityTimeout", "0"));
+        String jobs = queue("jobs", redrivenTo("dead", Map.of()));
+        Function<String, String> count =
+                queue -> receive(queue).getFirst().attributesAsStrings().get("ApproximateReceiveCount");
+        send(jobs, null, "job");
+        assertThat(count.apply(jobs)).isEqualTo("1");
+        assertThat(receive(jobs)).isEmpty();
+        assertThat(count.apply(dead)).isEqualTo("2");
+        sqs.startMessageMoveTask(r -> r.sourceArn(ARN + "dead"));
+        advance(Duration.ofSeconds(2));
+        assertThat(count.apply(jobs)).isEqualTo("1");
+    }
+
+    @Test
     void aMoveTaskWaitsForAMessageInFlight() {
         String dead = queue("dead", Map.of());
         String jobs = queue("jobs", redrivenTo("dead", Map.of()));

@@ -39,7 +39,7 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
     private static final String SEND = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?)";
     private static final String IMPORT = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
     private static final String RECEIVE = """
-    SELECT seq, id, receives, sent_at, first_received_at, source, attributes, body
+    SELECT seq, id, receives, earlier_receives, sent_at, first_received_at, source, attributes, body
     FROM receive(?, ?, ?, ?, ?, ?::uuid, ?, ?, ?::text) ORDER BY seq""";
 
     /** The system attributes that have columns. */
@@ -221,7 +221,7 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
         }
         var system = new TreeMap<>(message.attributesAsStrings());
         system.put(Messages.SENT, Long.toString(stored.getLong("sent_at")));
-        system.put(Messages.RECEIVES, Integer.toString(receipt.receives()));
+        system.put(Messages.RECEIVES, Integer.toString(stored.getInt("earlier_receives") + receipt.receives()));
         system.putIfAbsent(Messages.FIRST_RECEIVED, Long.toString(stored.getLong("first_received_at")));
         if (isFifo()) {
             system.putIfAbsent(Messages.SEQUENCE, sequenceNumber(receipt.seq()));

@@ -19,6 +19,7 @@ CREATE TABLE messages (
     first_received_at bigint,
     attempted_at bigint,
     receives int NOT NULL,
+    earlier_receives int, -- Those of a dead letter in its earlier queues.
     size int NOT NULL,
     head boolean NOT NULL, -- False while an earlier message of its group exists.
     fifo_group text COLLATE "C", -- The queue, followed by the MessageGroupId.
@@ -129,7 +130,6 @@ BEGIN
     m.visible_at := m.enqueued_at;
     m.sent_at := coalesce(m.sent_at, m.enqueued_at);
     m.receives := 0;
-    m.first_received_at := NULL;
     m.attempt := NULL;
     PERFORM put(m);
     PERFORM add_to_totals(target, 1, m.size);
@@ -210,6 +210,7 @@ BEGIN
         PERFORM remove(m.queue, m.fifo_group IS NOT NULL, ARRAY[m.seq]);
     ELSIF m.receives >= max_receives AND dead_letters IS NOT NULL THEN
         m.source := arn;
+        m.earlier_receives := coalesce(m.earlier_receives, 0) + m.receives;
         IF m.fifo_group IS NOT NULL THEN m.sent_at := NULL; END IF;
         PERFORM transfer(m, dead_letters);
     ELSE
@@ -335,6 +336,8 @@ BEGIN
         m.id := gen_random_uuid();
         m.sent_at := NULL;
         m.source := NULL;
+        m.earlier_receives := NULL;
+        m.first_received_at := NULL;
         PERFORM transfer(m, target);
         moved := moved + 1;
     END LOOP;
