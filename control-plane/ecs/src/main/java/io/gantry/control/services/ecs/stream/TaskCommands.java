@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class TaskCommands {
     private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
-    /** Connects its input and output to a port, on a worker of an earlier release. */
+    /** Connects its input and output to the port in $0, on a worker of an earlier release. */
     private static final String RELAY =
-            "exec 3<>/dev/tcp/127.0.0.1/%d || exit; cat <&3 & cat <&0 >&3 & wait -n; kill $(jobs -p)";
+            "exec 3<>/dev/tcp/127.0.0.1/$0 || exit; cat <&3 & cat <&0 >&3 & wait -n; kill $(jobs -p)";
 
     private final Map<TaskId, CompletableFuture<TaskChannel>> channels = new ConcurrentHashMap<>();
     private volatile @Nullable Streams streams;
@@ -122,7 +122,8 @@ public final class TaskCommands {
         }
         StreamRequest request = worker.attributes().containsKey(AcsMessage.GantryStreamMessage.PORT_CAPABILITY)
                 ? streamRequest(StreamRequest.Kind.PORT, task, List.of(Integer.toString(port)), null)
-                : streamRequest(StreamRequest.Kind.EXEC, task, List.of("bash", "-c", RELAY.formatted(port)), null);
+                : streamRequest(
+                        StreamRequest.Kind.EXEC, task, List.of("bash", "-c", RELAY, Integer.toString(port)), null);
         try {
             return TaskSocket.over(
                     bound.call(request, region), () -> bound.isAlive(region, task.id()) && wanted.getAsBoolean());
