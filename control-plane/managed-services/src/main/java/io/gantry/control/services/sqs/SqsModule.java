@@ -9,6 +9,7 @@ import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
@@ -21,6 +22,7 @@ import io.gantry.control.services.sqs.controller.MoveTasks;
 import io.gantry.control.services.sqs.controller.QueueMigration;
 import io.gantry.control.services.sqs.controller.QueueMonitor;
 import io.gantry.control.services.sqs.controller.StoreController;
+import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import java.time.Duration;
@@ -74,20 +76,22 @@ public final class SqsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> headroom(State root) {
-        return root.everywhere()
-                .flatMap(region -> Stream.ofNullable(SqsState.store(region))
-                        .flatMap(store -> Stream.ofNullable(StoreLifecycle.whyUnreplicated(region, store)))
-                        .map(cause -> new Headroom(
-                                        new Headroom.Kind(
-                                                "queue_copies",
-                                                Headroom.Unit.COPIES,
-                                                "the storage of the queues",
-                                                cause),
-                                        "",
-                                        null,
-                                        1,
-                                        2)
-                                .in(region)));
+        return root.everywhere().flatMap(SqsModule::missingCopy);
+    }
+
+    private static Stream<Headroom> missingCopy(State region) {
+        Resource<MessageStore> store = SqsState.store(region);
+        String cause = store == null ? null : StoreLifecycle.whyUnreplicated(region, store);
+        return cause == null
+                ? Stream.empty()
+                : Stream.of(new Headroom(
+                                new Headroom.Kind(
+                                        "queue_copies", Headroom.Unit.COPIES, "the storage of the queues", cause),
+                                "",
+                                null,
+                                1,
+                                2)
+                        .in(region));
     }
 
     /** Only the leader measures. */

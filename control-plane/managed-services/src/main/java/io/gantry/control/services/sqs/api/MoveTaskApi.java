@@ -61,9 +61,9 @@ public record MoveTaskApi(Queues queues) {
         String destination = destination(request);
         Stream<String> targets = destination != null
                 ? Stream.of(destination)
-                : Stream.ofNullable(source)
-                        .flatMap(row -> SqsState.sourcesOf(scope.state(), row.id()))
-                        .map(Resource::id);
+                : source == null
+                        ? Stream.empty()
+                        : SqsState.sourcesOf(scope.state(), source.id()).map(Resource::id);
         return Stream.concat(
                         on(scope, request.sourceArn(), READ_AND_DELETE),
                         targets.flatMap(each -> on(scope, each, "sqs:SendMessage")))

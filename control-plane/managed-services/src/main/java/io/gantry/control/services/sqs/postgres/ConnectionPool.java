@@ -64,7 +64,11 @@ final class ConnectionPool {
         if (url.address().contains(",")) {
             properties.putAll(Map.of("targetServerType", "primary", "hostRecheckSeconds", "1"));
         }
-        return new Driver().connect("jdbc:postgresql://" + url.address(), properties);
+        Connection connection = new Driver().connect("jdbc:postgresql://" + url.address(), properties);
+        if (connection == null) {
+            throw new SQLException("The driver does not accept " + url);
+        }
+        return connection;
     }
 
     /** A connection that does not count against the limit. The first one creates the schema. */
