@@ -49,6 +49,7 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 /** Exports from one node in this process. Its engine of tables accepts everything. */
+@SuppressWarnings("unchecked") // The SDK's builders take generic varargs.
 final class OmissionsTest {
     private static final String TABLE = "{\"TableName\":\"t\",\"TableStatus\":\"ACTIVE\"}";
 

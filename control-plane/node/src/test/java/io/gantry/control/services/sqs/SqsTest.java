@@ -162,7 +162,7 @@ final class SqsTest extends QueueCases {
                 () -> sqs.sendMessage(r -> r.queueUrl(jobs).messageBody("same").messageGroupId("g"));
         var first = send.get();
         delete(jobs, receive(jobs).getFirst());
-        advance(Duration.ofSeconds(240));
+        advance(Duration.ofMinutes(4));
         assertThat(send.get())
                 .extracting(SendMessageResponse::messageId, SendMessageResponse::sequenceNumber)
                 .containsExactly(first.messageId(), first.sequenceNumber());
