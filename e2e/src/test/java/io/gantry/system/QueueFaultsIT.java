@@ -39,6 +39,9 @@ final class QueueFaultsIT {
     /** Three rounds of probes, in which the leader learns that the standby is in sync. */
     private static final Duration MIN_SYNC = Duration.ofSeconds(6);
 
+    /** Much shorter than the time after which a primary continues without its standby. */
+    private static final Duration UNREPLICATED = Duration.ofSeconds(2);
+
     private enum Fault {
         KILL,
         PAUSE,
@@ -104,18 +107,16 @@ final class QueueFaultsIT {
         String otherAddress =
                 db.sh(IN_NETWORK + "hostname -I", target == Target.PRIMARY ? members.standby() : members.primary());
         String worker = db.worker(member);
+        if (fault == Fault.PARTITION) {
+            separate(member, otherAddress);
+        }
         if (silencesWorker) {
             db.shared.gantry.signal(worker, "STOP");
         }
         try {
-            db.sh(
-                    switch (fault) {
-                        case KILL -> "docker kill $1";
-                        case PAUSE -> PAUSE;
-                        case PARTITION -> IN_NETWORK + "ip route add blackhole $2";
-                    },
-                    member,
-                    otherAddress);
+            if (fault != Fault.PARTITION) {
+                db.sh(fault == Fault.KILL ? "docker kill $1" : PAUSE, member);
+            }
             awaitCalls(fault + " of the " + target + (silencesWorker ? " and its worker " : " on ") + worker);
             if (fault != Fault.KILL) {
                 db.sh(fault == Fault.PAUSE ? RESUME : IN_NETWORK + "ip route del blackhole $2", member, otherAddress);
@@ -125,6 +126,12 @@ final class QueueFaultsIT {
                 db.shared.gantry.signal(worker, "CONT");
             }
         }
+    }
+
+    /** Calls go on for a while. If the primary acknowledges one now, a failover loses it. */
+    private void separate(String member, String otherAddress) throws Exception {
+        db.sh(IN_NETWORK + "ip route add blackhole $2", member, otherAddress);
+        Thread.sleep(UNREPLICATED);
     }
 
     private void injectIntoLeader(Fault fault) throws Exception {
@@ -154,8 +161,10 @@ final class QueueFaultsIT {
     }
 
     private void loseWorkerOfPrimary() throws Exception {
-        String primary = awaitSync().primary();
+        Members members = awaitSync();
+        String primary = members.primary();
         String worker = db.worker(primary);
+        separate(primary, db.sh(IN_NETWORK + "hostname -I", members.standby()));
         db.shared.gantry.signal(worker, "KILL");
         db.sh("docker kill $1", primary);
         awaitCalls("loss of the primary's worker " + worker);
