@@ -71,10 +71,16 @@ class EveryOperationTest {
     private static final Set<String> WITHOUT_PERMISSION = Set.of(
             "sts:GetCallerIdentity", "sts:AssumeRole", "sts:AssumeRoleWithWebIdentity", "sns:ConfirmSubscription");
 
-    /** These also act on a second resource, for which the caller needs a right too. */
+    /** These need a second action too, as on AWS. */
     private static final Map<String, String> SECOND_ACTIONS = Map.of(
             "application-autoscaling:RegisterScalableTarget",
             "ecs:UpdateService",
+            "sqs:StartMessageMoveTask",
+            "sqs:ReceiveMessage",
+            "sqs:CancelMessageMoveTask",
+            "sqs:ReceiveMessage",
+            "sqs:ListMessageMoveTasks",
+            "sqs:GetQueueAttributes",
             "kms:ReEncryptFrom",
             "kms:ReEncryptTo",
             "logs:PutDeliverySource",
