@@ -37,6 +37,12 @@
             <version>${postgresql.version}</version>
         </dependency>
         <dependency>
+            <!-- The compiler reads the annotations of PostgreSQL's driver. -->
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+            <version>3.55.1</version>
+        </dependency>
+        <dependency>
             <groupId>org.elasticmq</groupId>
             <artifactId>elasticmq-rest-sqs_2.13</artifactId>
             <version>${elasticmq.version}</version>
