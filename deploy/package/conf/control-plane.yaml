@@ -66,7 +66,7 @@ data-dir: /var/lib/gantry/control-plane
 #sqs-memory: 1024
 #sqs-storage: 20
 
-# A PostgreSQL, or else an ElasticMQ, that you run for SQS. The same on all nodes.
+# A PostgreSQL or an ElasticMQ that you run for SQS; sqs-engine takes precedence. The same on all nodes.
 #sqs-database: postgresql://gantry:PASSWORD@db.example.com/queues?sslmode=require
 #sqs-engine: https://queues.example.com:9324
 #sqs-ca-file: /etc/ssl/certs/ca-certificates.crt

@@ -34,9 +34,6 @@ final class EnginesConfig {
     private static @Nullable DatabaseUrl queueDatabase(Settings settings) {
         String name = "SQS_DATABASE";
         String text = settings.raw(name);
-        if (text != null && settings.raw("SQS_ENGINE") != null) {
-            settings.refuse(name, "cannot be set together with sqs-engine");
-        }
         try {
             return text == null ? null : DatabaseUrl.parse(text);
         } catch (IllegalArgumentException invalid) {
