@@ -1,0 +1,82 @@
+package io.gantry.common.patch;
+
+import io.gantry.common.acs.AcsJson;
+import io.gantry.common.table.SortedTable;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * What leads from one version of a record to another, as JSON merge patches (RFC 7386). In them a {@link KeyedList} is
+ * an object by key. Any other list is replaced as a whole, and so is any other map, inside an array.
+ *
+ * @param pieces patches of a limited size, to be applied in order; none if nothing has changed
+ * @param digestChange what it adds to the {@link Digest}
+ */
+public record MergePatch(List<String> pieces, long digestChange) {
+    static final MergePatch NONE = new MergePatch(List.of(), 0);
+
+    /** With null as {@code before}, the patch creates the record. */
+    public static <T extends Record> MergePatch between(@Nullable T before, T after) {
+        return new PatchWriter().between(before, after);
+    }
+
+    /**
+     * Applies one piece. The result shares with {@code before} all that has not changed. Unknown members are ignored.
+     *
+     * @throws IllegalArgumentException if it is no patch of that type
+     */
+    public static <T extends Record> T apply(@Nullable T before, String piece, Class<T> type) {
+        try {
+            return type.cast(mergeRecord(before, AcsJson.mapper().readTree(piece), type));
+        } catch (JacksonException malformed) {
+            throw new IllegalArgumentException("malformed patch of a " + type.getSimpleName(), malformed);
+        }
+    }
+
+    private static @Nullable Object merge(@Nullable Object before, JsonNode patch, JavaType type) {
+        if (patch.isNull()) {
+            return null;
+        } else if (patch.isString() && type.hasRawClass(String.class)) {
+            // Many rows have the same subnet, tunnel or name.
+            return patch.asString().intern();
+        } else if (!patch.isObject()) {
+            return AcsJson.mapper().treeToValue(type.isMapLikeType() ? patch.path(0) : patch, type);
+        } else if (type.isContainerType()) {
+            KeyedList<Object> merged = mergeRows(PatchWriter.keyed(before), patch, type.getContentType());
+            return type.isMapLikeType() ? merged.asMap() : merged;
+        }
+        return mergeRecord(before, patch, type.getRawClass());
+    }
+
+    private static KeyedList<Object> mergeRows(@Nullable KeyedList<Object> before, JsonNode patch, JavaType type) {
+        KeyedList<Object> old = before == null ? KeyedList.empty() : before;
+        SortedTable.Editor<String, Object> rows = old.rows().edit();
+        for (Map.Entry<String, JsonNode> row : patch.properties()) {
+            Object value = merge(old.find(row.getKey()), row.getValue(), type);
+            if (value == null) {
+                rows.remove(row.getKey());
+            } else {
+                rows.put(row.getKey().intern(), value);
+            }
+        }
+        return new KeyedList<>(rows.done());
+    }
+
+    private static Object mergeRecord(@Nullable Object before, JsonNode patch, Class<?> type) {
+        if (!type.isRecord() || !patch.isObject()) {
+            throw new IllegalArgumentException("not a patch of a " + type.getSimpleName());
+        }
+        RecordType record = RecordType.of(type);
+        @Nullable Object[] values = new Object[record.members().size()];
+        for (int i = 0; i < values.length; i++) {
+            RecordType.Member member = record.members().get(i);
+            JsonNode change = patch.get(member.name());
+            values[i] = change == null ? member.in(before) : merge(member.in(before), change, member.type());
+        }
+        return record.create(values);
+    }
+}
