@@ -29,6 +29,8 @@ public final class AcsCodec {
             AcsMessage.GantryTaskLeasesMessage.class,
             AcsMessage.GantryTaskLeasesAck.class,
             AcsMessage.GantryNetworkMessage.class,
+            AcsMessage.GantryNetworkPatchMessage.class,
+            AcsMessage.GantryNetworkResetRequest.class,
             AcsMessage.GantryBalancerMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,
             AcsMessage.GantryImagesMessage.class,

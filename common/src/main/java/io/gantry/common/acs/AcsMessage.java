@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.KeyedList;
+import io.gantry.common.patch.MergePatch;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.ServiceConnectNamespace;
@@ -393,12 +395,44 @@ public sealed interface AcsMessage {
             long sequence)
             implements AcsMessage {
         public GantryNetworkMessage {
-            vpcs = List.copyOf(vpcs);
-            balancers = List.copyOf(balancers);
+            vpcs = KeyedList.immutable(vpcs);
+            balancers = KeyedList.immutable(balancers);
             dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);
             serviceConnect = Objects.requireNonNullElse(serviceConnect, List.of());
         }
+
+        public GantryNetworkMessage withSequence(long changed) {
+            return new GantryNetworkMessage(vpcs, balancers, dns, serviceConnect, changed);
+        }
     }
+
+    /**
+     * Gantry's extension, server to agent: one piece of a {@link MergePatch} of the {@link GantryNetworkMessage}, whose
+     * own sequence stays 0. It replaces that message for an agent that connects with {@link #PARAMETER}.
+     *
+     * @param number counts these messages of a session, from 1
+     * @param reset whether the piece starts a whole state
+     * @param digest that of the result, in the last piece of a patch; otherwise null
+     */
+    record GantryNetworkPatchMessage(
+            long number,
+            boolean reset,
+            String piece,
+            @Nullable Long digest,
+            long sequence) implements AcsMessage {
+        public static final String PARAMETER = "networkPatches";
+
+        public GantryNetworkPatchMessage {
+            requireNonNull(piece, "piece");
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: asks for the whole state.
+     *
+     * @param number that of the {@link GantryNetworkPatchMessage} which did not fit
+     */
+    record GantryNetworkResetRequest(long number) implements AcsMessage {}
 
     /**
      * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after each change and each

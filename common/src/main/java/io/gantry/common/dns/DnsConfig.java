@@ -1,5 +1,6 @@
 package io.gantry.common.dns;
 
+import io.gantry.common.patch.KeyedList;
 import java.util.List;
 
 /**
@@ -22,7 +23,8 @@ public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> pub
      */
     public record VpcZones(int vni, List<Integer> privateZones, List<Integer> publicZones) {}
 
+    /** The zones of one name server, in the order of their names. */
     public List<Zone> select(List<Integer> indexes) {
-        return indexes.stream().map(zones::get).toList();
+        return KeyedList.of(indexes.stream().map(zones::get).toList(), Zone::name);
     }
 }

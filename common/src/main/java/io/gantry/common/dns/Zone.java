@@ -1,5 +1,6 @@
 package io.gantry.common.dns;
 
+import io.gantry.common.patch.KeyedList;
 import java.util.List;
 
 /**
@@ -9,6 +10,6 @@ import java.util.List;
  */
 public record Zone(String name, List<RecordSet> records) {
     public Zone {
-        records = List.copyOf(records);
+        records = KeyedList.immutable(records);
     }
 }

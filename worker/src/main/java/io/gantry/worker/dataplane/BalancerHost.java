@@ -3,7 +3,7 @@ package io.gantry.worker.dataplane;
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
-import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.BalancerNodeReport;
@@ -18,8 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +51,7 @@ public final class BalancerHost implements AutoCloseable {
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
 
+    private final Map<DataPlaneFiles, DesiredFile> desiredFiles = new HashMap<>();
     private List<BalancerNode> balancerNodes = List.of();
     private Map<String, String> wiringErrors = Map.of();
 
@@ -160,13 +163,19 @@ public final class BalancerHost implements AutoCloseable {
                 : List.of();
         var desired = new Desired(
                 message.sequence(),
-                wired,
-                networks.listeners().nameServers(message.dns(), errors),
+                KeyedList.of(wired, each -> each.node().id()),
+                KeyedList.of(
+                        networks.listeners().nameServers(message.dns(), errors),
+                        each -> Objects.requireNonNullElse(each.namespace(), "host")),
                 new ServedClients.Desired(networks.serviceConnect().directory().toString(), message.serviceConnect()),
                 false);
         if (!desired.isEmpty() || !message.balancers().isEmpty()) {
-            PrivateDirectory.ensure(files().directory());
-            DataPlaneFiles.write(files().desired(), desired);
+            DesiredFile file = desiredFiles.computeIfAbsent(files(), DesiredFile::new);
+            if (processes.isOver()) {
+                file.write(desired);
+            } else {
+                file.writeWhole(desired);
+            }
         } else if (running) {
             processes.current().stop();
             started = false;

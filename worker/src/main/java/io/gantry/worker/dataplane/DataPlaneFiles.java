@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * The files in a data plane's directory. Each is replaced atomically and has mode 0600. A worker has two such
- * directories, the main one and {@code alternate} in it, which a {@link Replacement} swaps.
+ * The files in a data plane's directory. Each has mode 0600, and all but the log are replaced atomically. A worker has
+ * two such directories, the main one and {@code alternate} in it, which a {@link Replacement} swaps.
  */
 record DataPlaneFiles(Path directory) {
     private static final String ALTERNATE = "alternate";
@@ -114,7 +114,11 @@ record DataPlaneFiles(Path directory) {
     void prepareToReplace(DataPlaneFiles old) throws IOException {
         PrivateDirectory.ensure(directory);
         Files.deleteIfExists(status());
-        writeBytes(desired(), Files.readAllBytes(old.desired()));
+        Desired latest = new DesiredFile(old).read();
+        if (latest == null) {
+            throw new NoSuchFileException(old.desired().toString());
+        }
+        new DesiredFile(this).writeWhole(latest);
         markCurrent();
     }
 
@@ -125,6 +129,11 @@ record DataPlaneFiles(Path directory) {
     /** The process runs for as long as this file exists. */
     Path desired() {
         return directory.resolve("desired.json");
+    }
+
+    /** See {@link DesiredFile}. */
+    Path desiredLog() {
+        return directory.resolve("desired.log");
     }
 
     Path status() {

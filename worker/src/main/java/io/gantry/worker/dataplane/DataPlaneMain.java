@@ -39,6 +39,7 @@ public final class DataPlaneMain {
 
     private final long startedNanos = System.nanoTime();
     private final DataPlaneFiles files;
+    private final DesiredFile desiredFile;
     private final DataPlaneProcess other;
     private final Keepalived keepalived;
     private final Vertx host = Transports.inHost();
@@ -47,13 +48,14 @@ public final class DataPlaneMain {
     private final ServedClients clients;
     private Role role = Role.ALONE;
     private Desired desired = Desired.NOTHING;
-    private String desiredVersion = "";
+
     private @Nullable Status written;
     private String lastFailure = "";
     private long interval = System.currentTimeMillis() / TrafficCounts.INTERVAL_MILLIS;
 
     private DataPlaneMain(DataPlaneFiles files) {
         this.files = files;
+        desiredFile = new DesiredFile(files);
 
         keepalived = new Keepalived(files.directory());
         other = new DataPlaneProcess(files.other(), "");
@@ -112,11 +114,9 @@ public final class DataPlaneMain {
     }
 
     private void reconcile() throws IOException, InterruptedException {
-        String version = DataPlaneFiles.version(files.desired());
-        Desired read = version.equals(desiredVersion) ? null : DataPlaneFiles.read(files.desired(), Desired.class);
+        Desired read = desiredFile.read();
         if (read != null) {
             desired = read;
-            desiredVersion = version;
             List<String> ids =
                     read.nodes().stream().map(wired -> wired.node().id()).toList();
             served.forEach((id, node) -> {

@@ -168,6 +168,7 @@ public final class DataPlaneProcess {
 
     void stopAlone() throws IOException, InterruptedException {
         Files.deleteIfExists(files.desired());
+        Files.deleteIfExists(files.desiredLog());
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (isRunning() && System.nanoTime() - deadline < 0) {
             Thread.sleep(POLL);

@@ -60,6 +60,11 @@ final class Replacement {
         return !retired && Files.exists(previous.files().desired());
     }
 
+    /** Whether no process of another build is left, so that nothing needs each state as a whole. */
+    boolean isOver() {
+        return buildChecked && !Files.exists(previous.files().desired());
+    }
+
     /** Whether a task may be waiting for the successor; valid after {@link #reconcile}. */
     boolean needsSuccessor() {
         return needsSuccessor;
@@ -90,6 +95,7 @@ final class Replacement {
         Long pid = previous.pid();
         if (pid == null) {
             Files.deleteIfExists(previous.files().desired());
+            Files.deleteIfExists(previous.files().desiredLog());
             return;
         }
         long now = System.nanoTime();
@@ -101,8 +107,8 @@ final class Replacement {
         if (seen.equals(versions) && now - checkAtNanos < 0) {
             return;
         }
-        Desired old = DataPlaneFiles.read(previous.files().desired(), Desired.class);
-        Desired latest = DataPlaneFiles.read(current.files().desired(), Desired.class);
+        Desired old = new DesiredFile(previous.files()).read();
+        Desired latest = new DesiredFile(current.files()).read();
         if (old == null || latest == null) {
             return;
         }
@@ -151,7 +157,7 @@ final class Replacement {
 
     private void write(Desired old, Desired next) throws IOException {
         if (!next.equals(old)) {
-            DataPlaneFiles.write(previous.files().desired(), next);
+            new DesiredFile(previous.files()).writeWhole(next);
         }
     }
 

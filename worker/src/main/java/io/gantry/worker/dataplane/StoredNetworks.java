@@ -4,11 +4,13 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.PatchLog;
+import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +20,31 @@ import org.slf4j.LoggerFactory;
 /**
  * The latest desired state of VPCs, balancers, zones and Service Connect, for a worker that restarts while no node
  * answers. Applying an outdated one would disconnect newer tasks, so the file is written before its state is applied,
- * or else deleted. It needs no fsync: no task outlives the machine.
+ * or else deleted. It is a {@link PatchLog} whose header is the boot id, and needs no fsync: no task outlives the
+ * machine.
  */
-record StoredNetworks(Path file, String bootId) {
+final class StoredNetworks {
     private static final Logger log = LoggerFactory.getLogger(StoredNetworks.class);
 
+    private final Path file;
+    private final String bootId;
+    private final PatchLog.Writer<GantryNetworkMessage> writer;
+    private List<String> balancerNodes = List.of();
+
+    StoredNetworks(Path file, String bootId) {
+        this.file = file;
+        this.bootId = bootId;
+        writer = new PatchLog.Writer<>(file);
+    }
+
     void write(GantryNetworkMessage message) {
+        List<String> ids = message.balancers().stream().map(BalancerNode::id).toList();
         try {
-            DataPlaneFiles.writeBytes(
-                    file, (bootId + '\n' + AcsCodec.encode(message)).getBytes(StandardCharsets.UTF_8));
+            // Private keys do not stay on the disk after their balancer has left.
+            if (!ids.equals(balancerNodes) || !writer.append(message)) {
+                writer.rewrite(bootId, message);
+            }
+            balancerNodes = ids;
         } catch (IOException failure) {
             if (file.toFile().delete()) {
                 log.atWarn().addKeyValue("error", failure.toString()).log("networks not stored");
@@ -40,19 +58,25 @@ record StoredNetworks(Path file, String bootId) {
      */
     @Nullable GantryNetworkMessage read(Set<String> taskIds) {
         try {
-            String[] lines = Files.readString(file).split("\n", 2);
-            return lines.length == 2
-                            && lines[0].equals(bootId)
-                            && AcsCodec.decode(lines[1]) instanceof GantryNetworkMessage message
-                            && tasksOf(message).containsAll(taskIds)
-                    ? message
-                    : null;
+            GantryNetworkMessage message = new PatchLog.Reader<>(file, GantryNetworkMessage.class).read(bootId);
+            message = message == null ? readWholeMessage() : message;
+            return message != null && tasksOf(message).containsAll(taskIds) ? message : null;
         } catch (NoSuchFileException none) {
             return null;
         } catch (IOException | MalformedMessageException unreadable) {
             log.atWarn().addKeyValue("path", file).log("stored networks cannot be read, ignored");
             return null;
         }
+    }
+
+    /** The form of release 0.3.0. */
+    private @Nullable GantryNetworkMessage readWholeMessage() throws IOException {
+        String[] lines = Files.readString(file).split("\n", 2);
+        return lines.length == 2
+                        && lines[0].equals(bootId)
+                        && AcsCodec.decode(lines[1]) instanceof GantryNetworkMessage message
+                ? message
+                : null;
     }
 
     private static Set<String> tasksOf(GantryNetworkMessage message) {

@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.TaskIdentifier;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.MalformedMessageException;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.journal.JournalException;
@@ -42,6 +43,7 @@ final class AcsChannel implements Link.Handler {
     private final Queue<Runnable> unsaved = new ArrayDeque<>();
 
     private Timers.@Nullable Timer retry;
+    private NetworkPatchReceiver networks;
     private boolean connectedOnce;
     private volatile boolean open;
     private @Nullable String verificationId;
@@ -50,6 +52,16 @@ final class AcsChannel implements Link.Handler {
         this.parts = parts;
         link = new Link("acs", parts, backoff, this);
         leases = new LeaseHeartbeats(parts, this::send, link::leave);
+        networks = newNetworkReceiver();
+    }
+
+    private NetworkPatchReceiver newNetworkReceiver() {
+        return new NetworkPatchReceiver(state -> parts.tasks().updateNetworks(state), request -> {
+            log.atWarn()
+                    .addKeyValue("number", request.number())
+                    .log("a patch of the networks does not fit, asking for the whole state");
+            send(request);
+        });
     }
 
     void sendDeletionsTo(Consumer<List<FileSystemKey>> receiver) {
@@ -81,6 +93,7 @@ final class AcsChannel implements Link.Handler {
         parameters.put("clusterArn", parts.settings().cluster());
         parameters.put("containerInstanceArn", instance());
         parameters.put("dockerVersion", "DockerVersion: " + parts.settings().engineVersion());
+        parameters.put(AcsMessage.GantryNetworkPatchMessage.PARAMETER, "1");
         parameters.put("protocolVersion", "2");
         parameters.put("sendCredentials", Boolean.toString(!connectedOnce));
         parameters.put("seqNum", "1");
@@ -94,6 +107,7 @@ final class AcsChannel implements Link.Handler {
     @Override
     public void opened() {
         connectedOnce = true;
+        networks = newNetworkReceiver();
         open = true;
         log.atInfo().addKeyValue("address", String.valueOf(link.uri())).log("connected");
         send(new AcsMessage.GantryInventoryMessage(parts.tasks().known()));
@@ -141,6 +155,7 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryLeaseMessage lease -> leases.received(lease);
             case AcsMessage.GantryTaskLeasesMessage(var tasks) -> save(() -> updateLeases(tasks));
             case AcsMessage.GantryNetworkMessage network -> parts.tasks().updateNetworks(network);
+            case AcsMessage.GantryNetworkPatchMessage patch -> networks.received(patch);
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
@@ -164,6 +179,7 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.IAMRoleCredentialsAckRequest _,
                     AcsMessage.GantryInventoryMessage _,
                     AcsMessage.GantryBalancerMessage _,
+                    AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->
