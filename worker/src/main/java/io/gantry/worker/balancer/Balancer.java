@@ -40,6 +40,7 @@ final class Balancer {
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
     final PooledConnections pooled = new PooledConnections();
+    final QueuedUploads uploads = new QueuedUploads();
 
     @Nullable AccessLog accessLog;
 
@@ -60,6 +61,7 @@ final class Balancer {
             long now = nowMillis();
             List.copyOf(timed).forEach(each -> each.checkTimeout(now));
             pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
+            uploads.enforceLimit();
         });
     }
 

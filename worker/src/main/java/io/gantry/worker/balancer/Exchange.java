@@ -51,16 +51,17 @@ final class Exchange implements Upstream.User {
     /** Routes as soon as the client has read enough of the earlier responses. */
     void start(Runnable route) {
         client.exchanges.add(this);
-        request.pause();
         request.exceptionHandler(_ -> abort());
         response.closeHandler(_ -> finish());
         if (client.isHttp2() || !response.writeQueueFull()) {
             route.run();
             return;
         }
+        request.pause();
         response.drainHandler(_ -> {
             response.drainHandler(null);
             if (!finished) {
+                request.resume();
                 route.run();
             }
         });
@@ -173,7 +174,8 @@ final class Exchange implements Upstream.User {
     /** Breaks off, so that the client cannot take a partial response for a whole one. */
     @Override
     public void abort() {
-        if (finish()) {
+        // The connection may already carry the next request while a target still gets this one's body.
+        if (finish() && !(request.isEnded() && response.ended())) {
             if (request.version() == HttpVersion.HTTP_2) {
                 response.reset(HTTP2_INTERNAL_ERROR);
             } else if (request.version() == HttpVersion.HTTP_1_0) {

@@ -39,6 +39,7 @@ final class Forwarding {
     private final HostAndPort authority;
     private final MultiMap headers;
     private final List<String> upgrades;
+    private final Upload upload;
     private final List<Upstream> unreachable = new ArrayList<>();
     private long sentNanos;
     private @Nullable Upstream target;
@@ -46,11 +47,13 @@ final class Forwarding {
     private int attempts;
     private boolean headSent;
     private boolean bodySent;
+
+    /** Whether the client has ended the request, and its body has been written. */
     private boolean requestEnded;
+
     private boolean answered;
     private boolean responseEnded;
     private boolean targetCloses;
-    private boolean inputStopped;
 
     private Forwarding(Exchange exchange, Forward forward, TargetGroup group, HostAndPort authority, MultiMap headers) {
         this.exchange = exchange;
@@ -62,6 +65,7 @@ final class Forwarding {
         response = exchange.response;
         upgrades = Upstream.usesHttp2(group.config()) ? List.of() : Upgrades.offered(request);
         Upgrades.name(headers, upgrades);
+        upload = new Upload(exchange, this::endRequest);
     }
 
     static void start(Exchange exchange, Forward forward, HostAndPort authority) {
@@ -95,12 +99,8 @@ final class Forwarding {
             exchange.entry.traceId = headers.get("X-Amzn-Trace-Id");
         }
         exchange.onFinish = this::finished;
-        exchange.timeoutStatus = () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
-        request.handler(this::sendBody).endHandler(_ -> {
-            requestEnded = true;
-            exchange.deadlineMillis = Balancer.nowMillis() + exchange.settings.requestMillis();
-            sendEnd();
-        });
+        exchange.timeoutStatus = () -> outbound != null && !requestEnded && !upload.isQueued() ? 408 : 504;
+        upload.start();
         if (request.version() != HttpVersion.HTTP_1_0 && "100-continue".equalsIgnoreCase(request.getHeader("expect"))) {
             request.headers().remove("expect");
             response.writeContinue();
@@ -178,8 +178,8 @@ final class Forwarding {
             sendEnd();
             return;
         }
-        request.resume();
-        if (!request.method().equals(HttpMethod.GET) && upgrades.isEmpty()) {
+        upload.sendTo(data -> sendBody(opened, data));
+        if (!headSent && !request.method().equals(HttpMethod.GET) && upgrades.isEmpty()) {
             Sockets.afterRead(opened.connection(), () -> sendHead(opened));
         }
     }
@@ -194,7 +194,7 @@ final class Forwarding {
 
     private void retryOrFail(Upstream chosen, boolean pooled) {
         if (pooled && isRepeatable()) {
-            retry(502);
+            attempt(502);
             return;
         }
         group.observe(chosen, false);
@@ -207,13 +207,6 @@ final class Forwarding {
         return !bodySent && (!headSent || IDEMPOTENT.contains(request.method().name()));
     }
 
-    private void retry(int status) {
-        if (!requestEnded) {
-            request.pause();
-        }
-        attempt(status);
-    }
-
     /** Returns false if the request cannot go to another task of a Service Connect endpoint. */
     private boolean retryElsewhere(Upstream failed, int status) {
         if (group.endpoint == null
@@ -223,15 +216,11 @@ final class Forwarding {
             return false;
         }
         unreachable.add(failed);
-        retry(status);
+        attempt(status);
         return true;
     }
 
-    private void sendBody(Buffer data) {
-        HttpClientRequest to = outbound;
-        if (to == null) {
-            return;
-        }
+    private Future<Void> sendBody(HttpClientRequest to, Buffer data) {
         if (!headSent && !headers.contains("content-length")) {
             to.setChunked(true);
         }
@@ -239,16 +228,13 @@ final class Forwarding {
         bodySent = true;
         exchange.touch();
         group.traffic().add(Counter.BYTES, data.length());
-        Future<Void> written = to.write(data);
-        if (to.equals(outbound) && !inputStopped && !written.isComplete() && to.writeQueueFull()) {
-            request.pause();
-            // No drain handler is called after a failed write, or after the response has ended.
-            written.onComplete(_ -> {
-                if (!request.isEnded()) {
-                    request.resume();
-                }
-            });
-        }
+        return to.write(data);
+    }
+
+    private void endRequest() {
+        requestEnded = true;
+        exchange.deadlineMillis = Balancer.nowMillis() + exchange.settings.requestMillis();
+        sendEnd();
     }
 
     private void sendEnd() {
@@ -323,17 +309,20 @@ final class Forwarding {
         }
     }
 
-    /**
-     * Vert.x reports the client's close ahead of the body that it has queued. Resuming sends all of that in a task that
-     * runs before the abort, which then affects only an incomplete request.
-     */
+    /** Vert.x reports the client's close ahead of the body that it has queued, which resuming delivers in a task. */
     private void sendQueuedBody() {
-        inputStopped = true;
-        request.resume();
-        Sockets.afterRead(exchange.client.connection, exchange::abort);
+        if (!request.isEnded()) {
+            upload.readRest();
+            Sockets.afterRead(exchange.client.connection, () -> {
+                if (!request.isEnded()) {
+                    exchange.abort();
+                }
+            });
+        }
     }
 
     private void finished() {
+        upload.close();
         group.held.remove(exchange);
         if (target != null && !answered && response.getStatusCode() == 504) {
             group.observe(target, false);
@@ -344,6 +333,7 @@ final class Forwarding {
     private void releaseTarget() {
         HttpClientRequest sent = outbound;
         outbound = null;
+        upload.sendTo(null);
         if (sent != null) {
             release(sent);
         }

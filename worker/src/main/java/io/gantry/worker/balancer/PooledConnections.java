@@ -48,6 +48,10 @@ final class PooledConnections {
                                 >= each.getValue().frontend.settings().idleMillis())
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(HttpConnection::close);
+                .forEach(connection -> {
+                    connection.close();
+                    // An orderly close waits for output that the target may never read.
+                    Sockets.abort(Sockets.channel(connection));
+                });
     }
 }
