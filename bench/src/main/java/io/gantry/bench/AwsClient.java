@@ -32,6 +32,10 @@ record AwsClient(Api api) {
         return json("application-autoscaling", "AnyScaleFrontendService." + operation, input);
     }
 
+    JsonObject cloudMap(String operation, JsonObject input) throws IOException, InterruptedException {
+        return json("servicediscovery", "Route53AutoNaming_v20170314." + operation, input);
+    }
+
     /** Takes the path below that of all functions. */
     String lambda(String path, JsonObject input) throws IOException, InterruptedException {
         return post(

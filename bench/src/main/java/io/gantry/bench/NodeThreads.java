@@ -9,16 +9,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the threads of a JVM do. */
-record NodeThreads(Process process) {
+record NodeThreads(long pid) {
     /** As the kernel has the names: cut off. */
     private static final String COMPILER = "CompilerThre";
 
-    private static final double MILLIS_PER_TICK = 10;
-
-    /** Places of the times after a thread's name, as in proc(5). */
-    private static final int USER = 11;
-
-    private static final int SYSTEM = 12;
+    NodeThreads(Process process) {
+        this(process.pid());
+    }
 
     /**
      * Milliseconds of processor time so far. What the JVM compiles is left out: it does so for minutes after much has
@@ -35,7 +32,7 @@ record NodeThreads(Process process) {
 
     private double millis(Predicate<String> counted) throws IOException {
         List<Path> threads;
-        try (Stream<Path> all = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+        try (Stream<Path> all = Files.list(Path.of("/proc/" + pid + "/task"))) {
             threads = all.toList();
         }
         double sum = 0;
@@ -47,14 +44,12 @@ record NodeThreads(Process process) {
 
     private static double millis(Path thread, Predicate<String> counted) {
         try {
-            String line = Files.readString(thread.resolve("stat"), StandardCharsets.UTF_8);
-            int name = line.lastIndexOf(')');
-            if (!counted.test(line.substring(0, name))) {
+            if (!counted.test(Files.readString(thread.resolve("comm"), StandardCharsets.UTF_8))) {
                 return 0;
             }
-            String[] fields = line.substring(name + 2).split(" ", -1);
-            long ticks = Long.parseLong(fields[USER]) + Long.parseLong(fields[SYSTEM]);
-            return ticks * MILLIS_PER_TICK;
+            // It starts with the nanoseconds on a processor.
+            String line = Files.readString(thread.resolve("schedstat"), StandardCharsets.UTF_8);
+            return Long.parseLong(line.substring(0, line.indexOf(' '))) / 1e6;
         } catch (IOException ended) {
             return 0;
         }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Option;
         description = {
             "Measure task placement throughput.",
             "A task counts once it is planned, replicated to three nodes' disks, applied, and acknowledged by its agent. Compares with one thread that only plans and applies.",
-            "Also reports how placement time grows with the number of identical container instances, compared with logarithmic growth."
+            "Also reports how placement time grows with the number of identical container instances, compared with logarithmic growth.",
+            "Those tasks have no network. With --fargate, a task counts once its load balancer's target is healthy."
         })
 final class PlacementBench implements Callable<Integer> {
     private static final int MIB_OF_A_NODE = 768;
@@ -31,6 +33,9 @@ final class PlacementBench implements Callable<Integer> {
 
     @Mixin
     private Options options = new Options();
+
+    @Mixin
+    private FargateOptions fargate = new FargateOptions();
 
     @Option(
             names = "--workers",
@@ -47,6 +52,13 @@ final class PlacementBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (fargate.isSelected()) {
+            Report report = options.report("placement", fargate.peer());
+            fargate.measure(options, PlacementBench::placeFargate)
+                    .forEach(results -> results.add(report, "healthy Fargate tasks", "1/s", rate -> rate));
+            report.end();
+            return 0;
+        }
         Report report = options.report("placement", "the scheduler alone");
         for (int machines : workers) {
             var whole = new ArrayList<Double>();
@@ -61,6 +73,31 @@ final class PlacementBench implements Callable<Integer> {
         compareFleets(report);
         report.end();
         return 0;
+    }
+
+    /** Tasks a second. The first half of the services warms up the nodes. */
+    private static double placeFargate(Scratch scratch, FargateOptions.Size size) throws Exception {
+        int first = Scratch.freePorts(Node.PORTS * RaftGroup.NODES);
+        List<Integer> ports = IntStream.range(0, RaftGroup.NODES)
+                .mapToObj(i -> first + i * Node.PORTS)
+                .toList();
+        var nodes = new ArrayList<Node>();
+        for (int i = 0; i < ports.size(); i++) {
+            nodes.add(new Node(scratch, "node" + i, FargateScale.HEAP, ports, i));
+        }
+        nodes.forEach(Node::await);
+        try (var _ = new FargateWorkers(nodes.stream().map(Node::api).toList(), size)) {
+            var services = new FargateServices(nodes.getFirst().api(), size.tasks());
+            int early = services.count() / 2;
+            services.start(0, early);
+            long began = System.nanoTime();
+            services.start(early, services.count());
+            return IntStream.range(early, services.count())
+                            .map(services::tasksOf)
+                            .sum()
+                    * 1e3
+                    / Measured.millisSince(began);
+        }
     }
 
     private void compareFleets(Report report) throws IOException {

@@ -32,10 +32,23 @@ final class Program {
         return command;
     }
 
+    /** A {@link #command} with the jar, options and class cache of another distribution. */
+    static List<String> from(Path distribution, List<String> command) {
+        String jar = command.get(command.indexOf("-jar") + 1);
+        String own = jar.substring(0, jar.lastIndexOf("lib/"));
+        return command.stream()
+                .map(word -> word.replace(own, distribution.toAbsolutePath() + "/"))
+                .toList();
+    }
+
     private static List<String> beginning() throws IOException {
+        List<String> words = commandLine();
+        return words.subList(0, words.indexOf(BENCH));
+    }
+
+    static List<String> commandLine() throws IOException {
         // Java's own view of it is cut off after a page.
         String line = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.UTF_8);
-        List<String> words = List.of(line.split("\0", -1));
-        return words.subList(0, words.indexOf(BENCH));
+        return List.of(line.substring(0, line.length() - 1).split("\0", -1));
     }
 }

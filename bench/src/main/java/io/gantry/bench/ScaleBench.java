@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         name = "scale",
         description = {
             "Measure one node with a million tasks on ten thousand workers.",
-            "Each worker has its own connection. Compares with a hundred tasks on ten workers."
+            "Each worker has its own connection. Compares with a hundred tasks on ten workers.",
+            "Those tasks have no network. With --fargate, measures what one more task costs among Fargate services."
         })
 final class ScaleBench implements Callable<Integer> {
     private static final int FEW_TASKS = 100;
@@ -46,6 +47,9 @@ final class ScaleBench implements Callable<Integer> {
 
     @Mixin
     private Options options = new Options();
+
+    @Mixin
+    private FargateOptions fargate = new FargateOptions();
 
     @Option(names = "--tasks", paramLabel = "N", description = "number of tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 1_000_000;
@@ -81,6 +85,9 @@ final class ScaleBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (fargate.isSelected()) {
+            return FargateScale.run(options, fargate);
+        }
         checkFiles();
         Report report = options.report("scale", "the same with 100 tasks on 10 workers");
         for (int run = 0; run < options.runs(); run++) {

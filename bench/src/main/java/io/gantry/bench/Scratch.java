@@ -30,6 +30,7 @@ final class Scratch implements AutoCloseable {
     private final List<Runnable> endings = new ArrayList<>();
     private final Thread hook = new Thread(this::clear);
     private List<String> wrapper = List.of();
+    private @Nullable Path distribution;
 
     private Scratch(Path directory) {
         this.directory = directory;
@@ -76,6 +77,11 @@ final class Scratch implements AutoCloseable {
                 "inject=%s:delay_enter=%dms".formatted(calls, delay.toMillis()));
     }
 
+    /** Starts nodes and workers from another distribution; null for this program. */
+    void use(@Nullable Path other) {
+        distribution = other;
+    }
+
     /** What a command prints; an exception if it fails. What it says beside that is shown. */
     String output(List<String> command) throws IOException {
         Process process = start(command, Redirect.INHERIT);
@@ -113,11 +119,16 @@ final class Scratch implements AutoCloseable {
      * @param options for the JVM, beside those that nodes have anyway
      */
     Process program(String name, List<String> options, String kind, Path settings) throws IOException {
+        return start(name, command(name, options, kind, settings));
+    }
+
+    /** The command that {@link #program} starts. */
+    List<String> command(String name, List<String> options, String kind, Path settings) throws IOException {
         var all = new ArrayList<>(options);
         all.add(logTo(name));
         List<String> command = Program.command(kind, all);
         command.addAll(List.of(kind, "--config", settings.toString()));
-        return start(name, command);
+        return distribution == null ? command : Program.from(distribution, command);
     }
 
     private String logTo(String name) {
