@@ -6,20 +6,19 @@ import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.Changes;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import java.time.Duration;
-import java.util.List;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the {@link BalancerPlanner} for the whole installation: after changes, and each second while there are
- * balancers. It has one plan in flight at a time.
+ * Runs the {@link BalancerPlanner} and the {@link TargetHealthPlanner} for the whole installation: after changes, and
+ * each second while there are balancers. It has one plan in flight at a time.
  */
 public final class BalancerLoop implements Controller {
     private static final Duration BATCH = Duration.ofMillis(100);
@@ -33,6 +32,7 @@ public final class BalancerLoop implements Controller {
     private volatile boolean leading;
     private volatile int level;
     private boolean inFlight;
+    private State planned = State.EMPTY;
     private Timers.Timer periodic = () -> {};
 
     public BalancerLoop(Replica replica, CommandLog commands, Clock clock, Timers timers) {
@@ -51,6 +51,7 @@ public final class BalancerLoop implements Controller {
     @Override
     public void stop() {
         leading = false;
+        planned = State.EMPTY;
     }
 
     @Override
@@ -86,12 +87,17 @@ public final class BalancerLoop implements Controller {
         }
         State state = replica.state();
         level = state.level();
-        List<Command> plan = BalancerPlanner.plan(state, clock.nowMillis());
+        var plan = new ArrayList<>(BalancerPlanner.plan(state, clock.nowMillis()));
+        plan.addAll(TargetHealthPlanner.plan(planned, state));
+        planned = state;
         periodic.cancel();
         if (!plan.isEmpty()) {
             inFlight = true;
             var _ = CompletableFuture.allOf(plan.stream().map(commands::submit).toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((_, _) -> timers.run(() -> {
+                    .whenComplete((_, failure) -> timers.run(() -> {
+                        if (failure != null) {
+                            planned = State.EMPTY;
+                        }
                         inFlight = false;
                         resync();
                     }));

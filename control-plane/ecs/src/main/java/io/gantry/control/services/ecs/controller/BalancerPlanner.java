@@ -4,7 +4,6 @@ import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
-import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
@@ -16,12 +15,9 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerAddresses;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.BalancerNodes.Host;
-import io.gantry.control.services.elb.core.BalancerNodes.NodeStatus;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
 import io.gantry.control.services.elb.core.Placement.Node;
-import io.gantry.control.services.elb.core.TargetRow;
-import io.gantry.control.services.elb.core.Targets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,7 +28,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 
-/** Places balancers on workers, and derives the health of targets from their reports. Pure. */
+/** Places balancers on workers. Pure. */
 final class BalancerPlanner {
     private static final int NODES_PER_BALANCER = 2;
 
@@ -54,7 +50,7 @@ final class BalancerPlanner {
         this.root = root;
         this.nowMillis = nowMillis;
         ClusterState.of(root).workers().forEach((id, worker) -> {
-            if (worker.status() != Worker.Status.INACTIVE && rangeOf(worker) != null) {
+            if (hostsBalancers(worker)) {
                 workers.put(id, worker);
             }
         });
@@ -66,6 +62,10 @@ final class BalancerPlanner {
     /** The commands for all accounts and regions. */
     static List<Command> plan(State root, long nowMillis) {
         return root.level() < 2 ? List.of() : new BalancerPlanner(root, nowMillis).commands();
+    }
+
+    static boolean hostsBalancers(Worker worker) {
+        return worker.status() != Worker.Status.INACTIVE && rangeOf(worker) != null;
     }
 
     static @Nullable IpRange rangeOf(Worker worker) {
@@ -92,10 +92,6 @@ final class BalancerPlanner {
             Command place = place(state, placement);
             if (place != null) {
                 commands.add(new Command.Within(placement.region(), place));
-            }
-            List<TargetReport> health = healthChanges(state, placement);
-            if (!health.isEmpty()) {
-                commands.add(new Command.Within(placement.region(), new Targets.ReportHealth(health)));
             }
         }
         return commands;
@@ -201,42 +197,5 @@ final class BalancerPlanner {
                 && range.contains(IpRange.ipv4(placement.address()))
                 && (account.equals(Objects.requireNonNull(root.realm()).account())
                         || FargatePool.admits(root, worker, account));
-    }
-
-    /**
-     * The results on which the connected balancer nodes agree, and which differ from the state. One that is in error,
-     * such as one with a listener that cannot bind, counts only for the targets that it has checked.
-     */
-    private List<TargetReport> healthChanges(State state, Placement placement) {
-        var voters = new ArrayList<NodeStatus>();
-        for (Node balancerNode : placement.nodes()) {
-            Worker worker = workers.get(balancerNode.worker());
-            NodeStatus status = state.get(BalancerNodes.STATUS, balancerNode.id());
-            if (worker != null && worker.connected() && !balancerNode.retired() && status != null) {
-                voters.add(status);
-            }
-        }
-        var first = new TreeMap<String, TargetReport>();
-        voters.forEach(voter -> voter.targets().forEach(first::putIfAbsent));
-        return first.values().stream()
-                .filter(report -> differs(state, report))
-                .filter(report -> voters.stream().allMatch(voter -> agrees(voter, report)))
-                .toList();
-    }
-
-    private static boolean agrees(NodeStatus voter, TargetReport report) {
-        TargetReport own = voter.targets().get(report.key());
-        return own == null ? voter.error() != null : own.healthy() == report.healthy();
-    }
-
-    private static boolean differs(State state, TargetReport report) {
-        TargetRow target = Targets.find(state, report.key());
-        return target != null
-                && switch (target.health()) {
-                    case INITIAL -> true;
-                    case HEALTHY -> !report.healthy();
-                    case UNHEALTHY -> report.healthy() || !Objects.equals(target.reason(), report.reason());
-                    case DRAINING -> false;
-                };
     }
 }

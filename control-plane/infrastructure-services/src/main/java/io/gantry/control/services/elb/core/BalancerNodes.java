@@ -1,6 +1,7 @@
 package io.gantry.control.services.elb.core;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
@@ -18,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.AvailabilityZone;
@@ -40,9 +40,13 @@ public final class BalancerNodes {
      * What a node last reported.
      *
      * @param error why it does not serve all listeners; null if it does
-     * @param targets by registration key
+     * @param targets by registration key; versions share their structure, so comparing two takes time for the change
      */
-    public record NodeStatus(String nodeId, @Nullable String error, Map<String, TargetReport> targets) {}
+    public record NodeStatus(String nodeId, @Nullable String error, Map<String, TargetReport> targets) {
+        public NodeStatus {
+            targets = KeyedList.of(targets).asMap();
+        }
+    }
 
     /** A worker that is to have a node. */
     public record Host(WorkerId worker, String tunnel, boolean retired) {}
@@ -190,10 +194,14 @@ public final class BalancerNodes {
     private static Reply report(Tx tx, ReportNode command) {
         if (TaskInterfaces.of(tx, command.nodeId()) != null) {
             NodeStatus old = tx.get(STATUS, command.nodeId());
-            var targets = new TreeMap<String, TargetReport>(old == null ? Map.of() : old.targets());
-            command.removed().forEach(targets::remove);
-            command.changed().forEach(report -> targets.put(report.key(), report));
-            tx.put(STATUS, new NodeStatus(command.nodeId(), command.error(), targets));
+            KeyedList<TargetReport> targets = old == null ? KeyedList.empty() : KeyedList.of(old.targets());
+            for (String key : command.removed()) {
+                targets = targets.without(key);
+            }
+            for (TargetReport report : command.changed()) {
+                targets = targets.with(report.key(), report);
+            }
+            tx.put(STATUS, new NodeStatus(command.nodeId(), command.error(), targets.asMap()));
         }
         return Reply.DONE;
     }

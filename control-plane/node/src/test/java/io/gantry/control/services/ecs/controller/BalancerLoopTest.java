@@ -18,11 +18,16 @@ import io.gantry.control.services.ecs.core.reconcile.DrainItem;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
@@ -150,20 +155,7 @@ final class BalancerLoopTest {
     void healthChangesWhenTheConnectedNodesAgree() {
         worker();
         worker();
-        LoadBalancer balancer = create();
-        String group = elb.createTargetGroup(r -> r.name("web")
-                        .vpcId(balancer.vpcId())
-                        .targetType("ip")
-                        .protocol("HTTP")
-                        .port(80))
-                .targetGroups()
-                .getFirst()
-                .targetGroupArn();
-        elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn())
-                .protocol("HTTP")
-                .port(80)
-                .defaultActions(
-                        Action.builder().type("forward").targetGroupArn(group).build()));
+        String group = targetGroup();
         elb.registerTargets(r -> r.targetGroupArn(group)
                 .targets(TargetDescription.builder().id("172.31.0.100").build()));
         String key = Targets.ofGroup(node.log.state().in(placement().region()), group)
@@ -185,6 +177,90 @@ final class BalancerLoopTest {
         disconnect(other.worker());
         pass(1);
         assertThat(health(group)).isEqualTo("unhealthy");
+    }
+
+    @Test
+    void healthFollowsRandomReportsErrorsAndDisconnects() {
+        worker();
+        worker();
+        String group = targetGroup();
+        for (String address : List.of("172.31.0.100", "172.31.0.101", "172.31.0.102")) {
+            elb.registerTargets(r -> r.targetGroupArn(group)
+                    .targets(TargetDescription.builder().id(address).build()));
+        }
+        var expected = new TreeMap<String, TargetRow.Health>();
+        Targets.ofGroup(node.log.state().in(placement().region()), group)
+                .forEach(target -> expected.put(target.registrationKey(), TargetRow.Health.INITIAL));
+        List<String> keys = List.copyOf(expected.keySet());
+        List<Map<String, Boolean>> results = List.of(new HashMap<>(), new HashMap<>());
+        boolean[] connected = {true, true};
+        boolean[] failing = {false, false};
+        nodes().forEach(each -> report(each, null));
+        var random = new Random(1);
+        for (int step = 0; step < 400; step++) {
+            int i = random.nextInt(2);
+            Placement.Node from = nodes().get(i);
+            String key = keys.get(random.nextInt(keys.size()));
+            var changed = new ArrayList<TargetReport>();
+            var removed = new ArrayList<String>();
+            switch (random.nextInt(6)) {
+                case 0 -> {
+                    connected[i] = !connected[i];
+                    if (connected[i]) {
+                        node.submit(new ConnectWorker(from.worker(), "n1", new Worker.AgentVersion(null, null, null)));
+                    } else {
+                        disconnect(from.worker());
+                    }
+                }
+                case 1 -> failing[i] = !failing[i];
+                case 2 -> {
+                    results.get(i).remove(key);
+                    removed.add(key);
+                }
+                default -> {
+                    results.get(i).put(key, random.nextBoolean());
+                    changed.add(new TargetReport(key, results.get(i).get(key), null, null));
+                }
+            }
+            node.submit(new Command.Within(
+                    placement().region(),
+                    new BalancerNodes.ReportNode(from.id(), failing[i] ? "port in use" : null, changed, removed)));
+            pass(1);
+            for (String each : keys) {
+                var votes = new HashSet<Boolean>();
+                for (int voter = 0; voter < 2; voter++) {
+                    if (connected[voter]
+                            && (!failing[voter] || results.get(voter).containsKey(each))) {
+                        votes.add(results.get(voter).get(each));
+                    }
+                }
+                if (votes.size() == 1 && !votes.contains(null)) {
+                    expected.put(each, votes.contains(true) ? TargetRow.Health.HEALTHY : TargetRow.Health.UNHEALTHY);
+                }
+                assertThat(Targets.find(node.log.state().in(placement().region()), each)
+                                .health())
+                        .as("step %d", step)
+                        .isEqualTo(expected.get(each));
+            }
+        }
+    }
+
+    private String targetGroup() {
+        LoadBalancer balancer = create();
+        String group = elb.createTargetGroup(r -> r.name("web")
+                        .vpcId(balancer.vpcId())
+                        .targetType("ip")
+                        .protocol("HTTP")
+                        .port(80))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn())
+                .protocol("HTTP")
+                .port(80)
+                .defaultActions(
+                        Action.builder().type("forward").targetGroupArn(group).build()));
+        return group;
     }
 
     private WorkerId worker() {
