@@ -1,6 +1,7 @@
 package io.gantry.bench;
 
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Certificate;
 import io.gantry.common.traffic.BalancerConfig.Listener;
@@ -51,15 +52,21 @@ final class DataPlane {
                 Objects.requireNonNull(ports.get(HTTPS)));
     }
 
-    /** Replaces the only target. */
+    /** Leaves only this target. */
     BalancerConfig forwardTo(int port) throws IOException {
+        var target = new TargetGroupConfig.Target("t" + port, Haproxy.LOOPBACK, port, true, false, true);
+        return forwardTo(KeyedList.of(List.of(target), TargetGroupConfig.Target::key));
+    }
+
+    /** The targets are checked every 30 s, which is the default. */
+    BalancerConfig forwardTo(KeyedList<TargetGroupConfig.Target> targets) throws IOException {
         var group = new TargetGroupConfig(
                 GROUP,
                 Protocol.HTTP,
                 "HTTP1",
                 Map.of(),
                 new TargetGroupConfig.HealthCheck(Protocol.HTTP, 0, "/", 30, 5, 2, 2, "200"),
-                List.of(new TargetGroupConfig.Target("t" + port, Haproxy.LOOPBACK, port, true, false, true)));
+                targets);
         var config = new BalancerConfig(
                 "bench",
                 BalancerConfig.Type.APPLICATION,
@@ -68,7 +75,7 @@ final class DataPlane {
                 List.of(
                         listener(Protocol.HTTP, HTTP, List.of()),
                         listener(Protocol.HTTPS, HTTPS, List.of(certificate))),
-                List.of(group));
+                KeyedList.of(List.of(group), TargetGroupConfig::arn));
         var node = new BalancerNode(
                 "node", address, List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null)), List.of("node"), config);
         process.desire(++sequence, List.of(new WiredBalancerNode(node, "/proc/self/ns/net", null)));

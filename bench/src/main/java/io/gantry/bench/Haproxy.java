@@ -23,15 +23,24 @@ final class Haproxy {
         return "target " + target;
     }
 
-    /** Starts two targets, on this port and the next. */
-    static void targets(Scratch scratch, int port) throws IOException {
-        var config = new StringBuilder("global\n  nbthread 1\n  maxconn 2000\n" + DEFAULTS);
+    /** One of the further addresses of the second target. */
+    static String address(int index) {
+        return "127.75." + index / 250 + '.' + (1 + index % 250);
+    }
+
+    /** Starts two targets, on this port and the next. The second also listens on so many further addresses. */
+    static void targets(Scratch scratch, int port, int addresses) throws IOException {
+        var config = new StringBuilder(
+                "global\n  nbthread 1\n  no strict-limits\n  maxconn " + (2000 + 5 * addresses) + '\n' + DEFAULTS);
         for (int target = 0; target < 2; target++) {
             config.append("""
                     frontend target%d
                       bind %s:%d
                       http-request return status 200 content-type text/plain string "%s\\n"
                     """.formatted(target, LOOPBACK, port + target, body(target)));
+        }
+        for (int index = 0; index < addresses; index++) {
+            config.append("  bind %s:%d\n".formatted(address(index), port + 1));
         }
         start(scratch, "targets", config);
     }

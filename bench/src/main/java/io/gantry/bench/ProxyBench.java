@@ -18,10 +18,15 @@ import picocli.CommandLine.Option;
         name = "proxy",
         description = {
             "Measure a load balancer against HAProxy.",
-            "Reports requests per second, latency and memory with and without TLS, and the delay of a target change."
+            "Reports requests per second, latency and memory with and without TLS, the delay of a target change, and the rate during a rolling deployment."
         })
 final class ProxyBench implements Callable<Integer> {
     private static final double CHANGE_GOAL_MILLIS = 1_000;
+    private static final int MIN_TARGETS = 100;
+    private static final int MAX_TARGETS = 10_000;
+
+    /** For the first checks of all targets, and their first connections. */
+    private static final Duration SETTLE = Duration.ofSeconds(3);
 
     @Mixin
     private Options options = new Options();
@@ -35,11 +40,20 @@ final class ProxyBench implements Callable<Integer> {
     @Option(names = "--idle", paramLabel = "N", description = "idle connections (default: ${DEFAULT-VALUE})")
     private int idle = 10_000;
 
+    @Option(
+            names = "--targets",
+            paramLabel = "N",
+            description = "targets during the rolling deployment (default: ${DEFAULT-VALUE})")
+    private int targets = 1_000;
+
     @Override
     public Integer call() throws Exception {
         if (Math.min(Math.min(warmUpSeconds, idle), options.runs()) < 1
                 || options.time().toSeconds() < 1) {
             throw new Unprepared("--warm-up, --idle, --runs and --seconds must be at least 1.");
+        }
+        if (targets < MIN_TARGETS || targets > MAX_TARGETS) {
+            throw new Unprepared("--targets must be from " + MIN_TARGETS + " to " + MAX_TARGETS + ".");
         }
         if (!System.getProperty("user.name").equals("root")) {
             throw new Unprepared("This needs root, as load balancers do.");
@@ -47,7 +61,7 @@ final class ProxyBench implements Callable<Integer> {
         try (Scratch scratch = options.scratch()) {
             Report report = options.report("proxy", "HAProxy");
             int targetPort = Scratch.freePorts(2);
-            Haproxy.targets(scratch, targetPort);
+            Haproxy.targets(scratch, targetPort, RollingDeployment.addresses(targets));
             Certificate certificate = selfSigned(scratch);
             Path pem = Files.writeString(scratch.file("both.pem"), certificate.privateKey() + certificate.chain());
             ProxyUnderTest theirs = Haproxy.proxy(scratch, pem, targetPort, idle);
@@ -59,7 +73,8 @@ final class ProxyBench implements Callable<Integer> {
             Poll.until("the data plane", () -> ours.reaches(0));
             report.add("first response after the start", "ms", List.of(Measured.millisSince(began)), List.of());
 
-            requests(report, new Wrk(scratch), ours, theirs);
+            var wrk = new Wrk(scratch);
+            requests(report, wrk, ours, theirs);
             report.add(
                     idle + " idle connections, resident memory",
                     "MiB",
@@ -75,6 +90,7 @@ final class ProxyBench implements Callable<Integer> {
                 changes.add(Measured.millisSince(began));
             }
             report.add("target change in force, beside the goal", "ms", changes, List.of(CHANGE_GOAL_MILLIS));
+            deployment(report, wrk, ours, dataPlane, targetPort);
             report.end();
         }
         return 0;
@@ -82,12 +98,34 @@ final class ProxyBench implements Callable<Integer> {
 
     private void requests(Report report, Wrk wrk, ProxyUnderTest ours, ProxyUnderTest theirs) throws Exception {
         Measured cold = wrk.run(ours.url(false), options.time());
-        report.add("HTTP, cold", "1/s", List.of(cold.perSecond()), List.of());
-        report.add("HTTP, cold", "p99 ms", List.of(cold.p99Millis()), List.of());
-        for (boolean tls : List.of(false, true)) {
-            wrk.run(ours.url(tls), Duration.ofSeconds(warmUpSeconds));
-            report.compare(tls ? "HTTPS" : "HTTP", contender(wrk, ours, tls), contender(wrk, theirs, tls));
+        wrk.run(ours.url(false), Duration.ofSeconds(warmUpSeconds));
+        Measured warm = wrk.run(ours.url(false), options.time());
+        report.add("HTTP, cold, beside warm", "1/s", List.of(cold.perSecond()), List.of(warm.perSecond()));
+        report.add("HTTP, cold, beside warm", "p99 ms", List.of(cold.p99Millis()), List.of(warm.p99Millis()));
+        report.compare("HTTP", contender(wrk, ours, false), contender(wrk, theirs, false));
+        wrk.run(ours.url(true), Duration.ofSeconds(warmUpSeconds));
+        report.compare("HTTPS", contender(wrk, ours, true), contender(wrk, theirs, true));
+    }
+
+    /** Compares the same process with many changing targets and with one, in turns. */
+    private void deployment(Report report, Wrk wrk, ProxyUnderTest ours, DataPlane dataPlane, int targetPort)
+            throws Exception {
+        Contender load = contender(wrk, ours, false);
+        var rolling = new ArrayList<Contender.Run>();
+        var single = new ArrayList<Contender.Run>();
+        for (int run = 0; run < options.runs(); run++) {
+            var deployment = new RollingDeployment(dataPlane, targets, targetPort + 1);
+            try {
+                wrk.run(ours.url(false), run == 0 ? Duration.ofSeconds(warmUpSeconds) : SETTLE);
+                rolling.add(load.run());
+            } finally {
+                deployment.stop();
+            }
+            dataPlane.forwardTo(targetPort);
+            wrk.run(ours.url(false), SETTLE);
+            single.add(load.run());
         }
+        report.addRuns(targets + " targets being replaced, beside one", rolling, single);
     }
 
     private Contender contender(Wrk wrk, ProxyUnderTest proxy, boolean tls) {

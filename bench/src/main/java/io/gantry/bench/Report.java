@@ -71,7 +71,7 @@ final class Report {
         addRuns(what, ours, theirs);
     }
 
-    private void addRuns(String what, List<Contender.Run> ours, List<Contender.Run> theirs) {
+    void addRuns(String what, List<Contender.Run> ours, List<Contender.Run> theirs) {
         add(what, "1/s", ours, theirs, run -> run.measured().perSecond());
         add(what, "p50 ms", ours, theirs, run -> run.measured().p50Millis());
         add(what, "p99 ms", ours, theirs, run -> run.measured().p99Millis());
