@@ -8,6 +8,8 @@ import io.gantry.common.acs.AcsMessage.HeartbeatAckRequest;
 import io.gantry.common.acs.AcsMessage.HeartbeatMessage;
 import io.gantry.common.acs.AcsMessage.PayloadMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.BalancerReportSender;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TargetReport;
 import io.vertx.core.Vertx;
@@ -45,8 +47,9 @@ final class FargateWorker {
     private final AtomicLong networkBytes = new AtomicLong();
     private final Map<String, Long> learnedNanos = new ConcurrentHashMap<>();
     private final Set<String> balancerNodes = new HashSet<>();
-    private final Set<String> targets = new HashSet<>();
-    private Set<String> reported = Set.of();
+    private final BalancerReportSender reports = new BalancerReportSender(this::send);
+    private KeyedList<TargetReport> targets = KeyedList.empty();
+    private KeyedList<TargetReport> reported = targets;
     private boolean reportDue;
     private volatile long lastNetworkNanos;
 
@@ -109,13 +112,15 @@ final class FargateWorker {
 
     private void updateTargets(String frame) {
         if (frame.startsWith(WHOLE_NETWORK)) {
-            targets.clear();
+            targets = KeyedList.empty();
+        } else {
+            reports.enablePatches();
         }
         TARGET.matcher(frame).results().forEach(match -> {
             if (match.group(2) == null) {
-                targets.add(match.group(1));
+                targets = targets.with(match.group(1), new TargetReport(match.group(1), true, null, null));
             } else {
-                targets.remove(match.group(1));
+                targets = targets.without(match.group(1));
             }
         });
         if (!reportDue && !targets.equals(reported)) {
@@ -126,13 +131,11 @@ final class FargateWorker {
 
     private void report() {
         reportDue = false;
-        reported = Set.copyOf(targets);
-        List<TargetReport> healthy = targets.stream()
-                .map(key -> new TargetReport(key, true, null, null))
+        reported = targets;
+        List<BalancerNodeReport> nodes = balancerNodes.stream()
+                .map(node -> new BalancerNodeReport(node, null, targets))
                 .toList();
-        send(new GantryBalancerMessage(balancerNodes.stream()
-                .map(node -> new BalancerNodeReport(node, null, healthy))
-                .toList()));
+        reports.send(new GantryBalancerMessage(nodes), System.nanoTime());
     }
 
     private void send(AcsMessage message) {

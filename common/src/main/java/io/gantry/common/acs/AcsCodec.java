@@ -32,6 +32,7 @@ public final class AcsCodec {
             AcsMessage.GantryNetworkPatchMessage.class,
             AcsMessage.GantryNetworkResetRequest.class,
             AcsMessage.GantryBalancerMessage.class,
+            AcsMessage.GantryBalancerPatchMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,
             AcsMessage.GantryImagesMessage.class,
             AcsMessage.GantryVolumeMessage.class,

@@ -10,6 +10,7 @@ import io.gantry.common.patch.MergePatch;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.ServiceConnectNamespace;
+import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
@@ -435,12 +436,34 @@ public sealed interface AcsMessage {
     record GantryNetworkResetRequest(long number) implements AcsMessage {}
 
     /**
-     * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after each change and each
-     * {@link GantryNetworkMessage} with nodes; it is not acknowledged.
+     * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent in each session and after
+     * each change, unless a {@link GantryBalancerPatchMessage} replaces it; it is not acknowledged.
      */
     record GantryBalancerMessage(List<BalancerNodeReport> nodes) implements AcsMessage {
         public GantryBalancerMessage {
-            nodes = List.copyOf(nodes);
+            nodes = KeyedList.immutable(nodes);
+        }
+
+        /** The form to which patches apply. */
+        public GantryBalancerMessage keyed() {
+            return new GantryBalancerMessage(KeyedList.of(
+                    nodes.stream()
+                            .map(node -> node.targets() instanceof KeyedList<?>
+                                    ? node
+                                    : new BalancerNodeReport(
+                                            node.id(), node.error(), KeyedList.of(node.targets(), TargetReport::key)))
+                            .toList(),
+                    BalancerNodeReport::id));
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: a {@link MergePatch} of the session's last {@link GantryBalancerMessage} and
+     * its patches so far. Only a server that sends {@link GantryNetworkPatchMessage}s accepts it.
+     */
+    record GantryBalancerPatchMessage(List<String> pieces) implements AcsMessage {
+        public GantryBalancerPatchMessage {
+            pieces = List.copyOf(pieces);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
 import io.gantry.common.traffic.TargetGroupConfig;
@@ -47,7 +48,8 @@ final class Balancer {
     private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
-    private List<TargetReport> reported = List.of();
+    private List<TargetGroupConfig> applied = List.of();
+    private KeyedList<TargetReport> reported = KeyedList.empty();
 
     Balancer(BalancerServer.Environment environment, ContextInternal context) {
         this.environment = environment;
@@ -81,14 +83,16 @@ final class Balancer {
     }
 
     void update(List<TargetGroupConfig> wanted) {
-        var leaving = new HashSet<>(groups.keySet());
-        for (TargetGroupConfig config : wanted) {
+        KeyedList.Difference<TargetGroupConfig> change = KeyedList.difference(applied, wanted);
+        applied = wanted;
+        var leaving = new HashSet<String>();
+        change.removed().forEach(config -> leaving.add(config.arn()));
+        for (TargetGroupConfig config : change.added()) {
             leaving.remove(config.arn());
             groups.computeIfAbsent(config.arn(), _ -> new TargetGroup(this, config))
                     .update(config);
         }
         leaving.forEach(arn -> Objects.requireNonNull(groups.remove(arn)).close());
-        report();
     }
 
     /** Picks the group that the token names if the action still has it, or else one by weight. */
@@ -132,12 +136,11 @@ final class Balancer {
         return counts;
     }
 
-    void report() {
-        List<TargetReport> reports =
-                groups.values().stream().flatMap(TargetGroup::reports).toList();
-        if (!reports.equals(reported)) {
-            reported = reports;
-            environment.reports().accept(reports);
+    /** Sets the report with this key, or removes it. */
+    void report(String key, @Nullable TargetReport report) {
+        if (!Objects.equals(reported.find(key), report)) {
+            reported = reported.with(key, report);
+            environment.reports().accept(reported);
         }
     }
 

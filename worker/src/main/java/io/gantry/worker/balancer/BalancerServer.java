@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
@@ -14,6 +15,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,8 @@ public final class BalancerServer {
 
     private record Binding(Side side, Protocol protocol, int port) {}
 
+    private record Applied(BalancerConfig config, Set<Side> sides) {}
+
     private final Environment environment;
     private final ContextInternal context;
     private final Map<Binding, Frontend> frontends = new HashMap<>();
@@ -89,6 +93,9 @@ public final class BalancerServer {
     private volatile @Nullable AccessLog accessLog;
     private Future<?> lastCall = Future.succeededFuture();
     private boolean closed;
+
+    /** Null unless all its listeners run, and no others. */
+    private @Nullable Applied applied;
 
     public BalancerServer(Environment environment) {
         this.environment = environment;
@@ -114,6 +121,7 @@ public final class BalancerServer {
      */
     public Future<Void> stopListening(Side side, Duration grace) {
         return inOrder(() -> {
+            applied = null;
             List<Future<?>> stopping = new ArrayList<>();
             for (Binding binding : List.copyOf(frontends.keySet())) {
                 if (binding.side() == side) {
@@ -154,7 +162,7 @@ public final class BalancerServer {
     public Future<Void> close() {
         return inOrder(() -> {
             closed = true;
-            return unbindAllBut(Set.of())
+            return unbind(Set.copyOf(frontends.keySet()))
                     .eventually(() -> balancer == null ? Future.succeededFuture() : balancer.close());
         });
     }
@@ -176,15 +184,17 @@ public final class BalancerServer {
         shared.accessLog = accessLog;
         shared.update(config.targetGroups());
         var attributes = new Attributes(config.attributes());
-        Map<Binding, Listener> wanted = new LinkedHashMap<>();
-        for (Listener listener : config.listeners()) {
-            for (Protocol protocol : listener.protocol() == Protocol.TCP_UDP
-                    ? List.of(Protocol.TCP, Protocol.UDP)
-                    : List.of(listener.protocol())) {
-                sides.forEach(side -> wanted.put(new Binding(side, protocol, listener.port()), listener));
-            }
-        }
-        Future<?> unbound = unbindAllBut(wanted.keySet());
+        Applied before = applied;
+        applied = null;
+        KeyedList.Difference<Listener> change = before != null
+                        && before.sides().equals(sides)
+                        && before.config().attributes().equals(config.attributes())
+                ? KeyedList.difference(before.config().listeners(), config.listeners())
+                : null;
+        Map<Binding, Listener> wanted = bindings(change == null ? config.listeners() : change.added(), sides);
+        var leaving = new HashSet<>((change == null ? frontends : bindings(change.removed(), sides)).keySet());
+        leaving.removeAll(wanted.keySet());
+        Future<?> unbound = unbind(leaving);
         List<Future<?>> results = new ArrayList<>();
         wanted.forEach((binding, listener) -> {
             // Rules change in the same turn of the event loop as the groups that they name.
@@ -194,7 +204,19 @@ public final class BalancerServer {
                             "listener on port " + listener.port() + ": " + failure, failure))));
         });
         results.add(unbound);
-        return Future.join(results);
+        return Future.join(results).andThen(all -> applied = all.succeeded() ? new Applied(config, sides) : null);
+    }
+
+    private static Map<Binding, Listener> bindings(List<Listener> listeners, Set<Side> sides) {
+        Map<Binding, Listener> bindings = new LinkedHashMap<>();
+        for (Listener listener : listeners) {
+            for (Protocol protocol : listener.protocol() == Protocol.TCP_UDP
+                    ? List.of(Protocol.TCP, Protocol.UDP)
+                    : List.of(listener.protocol())) {
+                sides.forEach(side -> bindings.put(new Binding(side, protocol, listener.port()), listener));
+            }
+        }
+        return bindings;
     }
 
     private Future<?> configure(Balancer shared, Binding binding, Listener listener, Attributes attributes) {
@@ -226,15 +248,12 @@ public final class BalancerServer {
         });
     }
 
-    private Future<?> unbindAllBut(Set<Binding> kept) {
+    private Future<?> unbind(Set<Binding> bindings) {
         List<Future<?>> closing = new ArrayList<>();
-        frontends.forEach((binding, frontend) -> {
-            if (!kept.contains(binding)) {
-                closing.add(frontend.close());
-            }
-        });
-        frontends.keySet().retainAll(kept);
-        ports.keySet().retainAll(kept);
+        for (Binding binding : bindings) {
+            ports.remove(binding);
+            closing.add(Objects.requireNonNull(frontends.remove(binding)).close());
+        }
         return Future.join(closing);
     }
 }

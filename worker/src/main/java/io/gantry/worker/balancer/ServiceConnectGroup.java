@@ -2,7 +2,6 @@ package io.gantry.worker.balancer;
 
 import io.gantry.worker.balancer.core.OutlierState;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Ejects outliers from the target group of a Service Connect endpoint. */
@@ -28,16 +27,8 @@ final class ServiceConnectGroup {
         failing.remove(target);
     }
 
-    /** The targets that are not ejected, or all if each is. */
-    List<Upstream> withoutEjected(List<Upstream> targets) {
-        if (failing.isEmpty()) {
-            return targets;
-        }
-        long now = Balancer.nowMillis();
-        List<Upstream> kept = targets.stream()
-                .filter(each ->
-                        !failing.getOrDefault(each, OutlierState.HEALTHY).isEjected(now))
-                .toList();
-        return kept.isEmpty() ? targets : kept;
+    boolean isEjected(Upstream target) {
+        OutlierState state = failing.get(target);
+        return state != null && state.isEjected(Balancer.nowMillis());
     }
 }

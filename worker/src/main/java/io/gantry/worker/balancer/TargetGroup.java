@@ -1,22 +1,26 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.CheckResult;
+import io.gantry.worker.balancer.core.EligibleTargets;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import io.gantry.worker.balancer.core.TrafficCounter;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the targets of one group, schedules their health checks and picks among them. */
@@ -34,12 +38,13 @@ final class TargetGroup {
 
     private final Balancer balancer;
     private final String trafficName;
-    private final Map<String, Upstream> targets = new LinkedHashMap<>();
+    private final Map<String, Upstream> targets = new HashMap<>();
     private final Map<Upstream, Long> checkTimers = new HashMap<>();
+    private final EligibleTargets<Upstream> eligible = new EligibleTargets<>();
     private TargetGroupConfig config;
     private Attributes attributes;
     private TargetChoice choice;
-    private List<Upstream> eligible = List.of();
+    private List<Target> applied = List.of();
     private long turn;
 
     /** Whether no target has been healthy since the group had none. */
@@ -48,7 +53,7 @@ final class TargetGroup {
     TargetGroup(Balancer balancer, TargetGroupConfig config) {
         this.balancer = balancer;
         this.config = config;
-        held = new HeldRequests(balancer::report);
+        held = new HeldRequests(this::reportHeld);
         token = StickyCookie.token(config.arn());
         String discoveryName = config.attributes().get(ServiceConnectAttributes.DISCOVERY_NAME);
         endpoint = discoveryName == null ? null : new ServiceConnectGroup();
@@ -57,45 +62,70 @@ final class TargetGroup {
         choice = TargetChoice.of(attributes);
     }
 
+    /** Takes time only for the targets that have changed, unless the health check has. */
     void update(TargetGroupConfig wanted) {
         boolean checkChanged = !wanted.healthCheck().equals(config.healthCheck());
         config = wanted;
         attributes = new Attributes(wanted.attributes());
         choice = TargetChoice.of(attributes);
-        var leaving = new HashMap<>(targets);
-        for (Target target : wanted.targets()) {
-            Upstream known = leaving.remove(target.key());
-            Upstream upstream =
-                    known != null ? known : new Upstream(target, wanted, target.inVpc() ? balancer.vpc : balancer.host);
-            targets.put(target.key(), upstream);
-            boolean wasHealthy = upstream.healthy();
-            upstream.target = target;
-            startSlowly(upstream, wasHealthy);
-            if (target.draining() || endpoint != null) {
-                stopChecks(upstream);
-            } else if (checkChanged || !checkTimers.containsKey(upstream)) {
+        if (checkChanged) {
+            List.copyOf(checkTimers.keySet()).forEach(upstream -> {
                 stopChecks(upstream);
                 scheduleCheck(upstream, 1);
-            }
-            if (known == null && cold && holdsRequests()) {
-                checkUntilReady(upstream);
-            }
+            });
         }
-        for (Upstream upstream : leaving.values()) {
+        KeyedList.Difference<Target> change = KeyedList.difference(applied, wanted.targets());
+        applied = wanted.targets();
+        var leaving = new HashSet<String>();
+        change.removed().forEach(target -> leaving.add(target.key()));
+        for (Target target : change.added()) {
+            leaving.remove(target.key());
+            put(target);
+        }
+        for (String key : leaving) {
+            Upstream upstream = Objects.requireNonNull(targets.get(key));
             remove(upstream);
             if (isHttp() || attributes.flag("deregistration_delay.connection_termination.enabled", false)) {
                 balancer.after(REMOVAL_GRACE_MILLIS, _ -> upstream.abortTraffic());
             }
         }
-        updateEligible();
+        // Last, so that a target enters slow start only beside one that was there before.
+        change.added().forEach(target -> eligible.update(Objects.requireNonNull(targets.get(target.key()))));
+        updateCold();
     }
 
-    private void updateEligible() {
-        eligible = choice.eligible(List.copyOf(targets.values()));
-        cold = eligible.isEmpty() || (cold && eligible.stream().noneMatch(Upstream::healthy));
-        if (!holdsRequests()) {
-            held.release();
+    private void put(Target target) {
+        Upstream known = targets.get(target.key());
+        Upstream upstream =
+                known != null ? known : new Upstream(target, config, target.inVpc() ? balancer.vpc : balancer.host);
+        targets.put(target.key(), upstream);
+        boolean wasHealthy = upstream.healthy();
+        upstream.target = target;
+        startSlowly(upstream, wasHealthy);
+        if (target.draining() || endpoint != null) {
+            stopChecks(upstream);
+        } else if (!checkTimers.containsKey(upstream)) {
+            scheduleCheck(upstream, 1);
         }
+        if (known == null && holdsRequests()) {
+            checkUntilReady(upstream);
+        }
+    }
+
+    private void updateCold() {
+        cold = eligibleCount() == 0 || (cold && !eligible.anyHealthy());
+        if (!holdsRequests()) {
+            releaseHeld();
+        }
+    }
+
+    private void releaseHeld() {
+        held.release();
+        reportHeld();
+    }
+
+    private void reportHeld() {
+        balancer.report(config.arn(), held.isEmpty() ? null : new TargetReport(config.arn(), false, null, null));
     }
 
     /** Whether a new request has to wait for a target. */
@@ -105,7 +135,7 @@ final class TargetGroup {
 
     /** Checks a new target often while requests wait. Only a success counts. */
     private void checkUntilReady(Upstream upstream) {
-        if (!holdsRequests() || !targets.containsValue(upstream) || upstream.draining()) {
+        if (!holdsRequests() || upstream.isRemoved() || upstream.draining()) {
             return;
         }
         Runnable again = () -> balancer.after(EXTRA_CHECK_MILLIS, _ -> checkUntilReady(upstream));
@@ -114,7 +144,7 @@ final class TargetGroup {
             return;
         }
         HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
-            if (result.passed()) {
+            if (result.passed() && !upstream.isRemoved()) {
                 onCheck(upstream, result);
             }
             again.run();
@@ -124,12 +154,13 @@ final class TargetGroup {
     /** Stops the checks; traffic under way continues. */
     void close() {
         List.copyOf(targets.values()).forEach(this::remove);
-        eligible = List.of();
-        held.release();
+        releaseHeld();
     }
 
     private void remove(Upstream upstream) {
         targets.remove(upstream.target.key());
+        eligible.remove(upstream);
+        balancer.report(upstream.target.key(), null);
         stopChecks(upstream);
         upstream.remove();
         if (endpoint != null) {
@@ -155,30 +186,30 @@ final class TargetGroup {
 
     /** How many targets may get new requests. */
     int eligibleCount() {
-        return eligible.size();
+        return eligible.all(choice).size();
     }
 
     /** Picks a target that has not been tried, by the client's token or address if the group is sticky. */
     @Nullable Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
-        List<Upstream> options = tried.isEmpty()
-                ? eligible
-                : eligible.stream().filter(each -> !tried.contains(each)).toList();
-        if (endpoint != null) {
-            options = endpoint.withoutEjected(options);
+        Predicate<Upstream> untried = each -> !tried.contains(each);
+        Upstream chosen = endpoint == null
+                ? null
+                : pick(untried.and(each -> !endpoint.isEjected(each)), tried.isEmpty(), stickyToken, clientAddress);
+        return chosen != null ? chosen : pick(untried, tried.isEmpty(), stickyToken, clientAddress);
+    }
+
+    private @Nullable Upstream pick(
+            Predicate<Upstream> usable, boolean firstAttempt, @Nullable String stickyToken, String clientAddress) {
+        Upstream bound = stickyToken == null ? null : eligible.find(choice, stickyToken);
+        if (bound != null && usable.test(bound)) {
+            return bound;
+        } else if (stickiness().equals("source_ip")) {
+            return TargetChoice.bySource(eligible.all(choice), usable, clientAddress);
         }
-        if (stickyToken != null) {
-            for (Upstream each : options) {
-                if (each.token().equals(stickyToken)) {
-                    return each;
-                }
-            }
-        }
-        if (stickiness().equals("source_ip")) {
-            return TargetChoice.bySource(options, clientAddress);
-        }
+        ThreadLocalRandom random = ThreadLocalRandom.current();
         // A retry takes no turn, or a target that refuses would be first for every request.
-        long position = tried.isEmpty() ? turn++ : ThreadLocalRandom.current().nextInt();
-        return choice.pick(options, position, Balancer.nowMillis(), ThreadLocalRandom.current());
+        LongSupplier turns = firstAttempt ? () -> turn++ : new AtomicLong(random.nextInt())::incrementAndGet;
+        return choice.pick(eligible.all(choice), usable, turns, Balancer.nowMillis(), random);
     }
 
     /** The type of stickiness; empty for none. */
@@ -198,22 +229,6 @@ final class TargetGroup {
 
     boolean proxyProtocol() {
         return attributes.flag("proxy_protocol_v2.enabled", false);
-    }
-
-    Stream<TargetReport> reports() {
-        return held.isEmpty()
-                ? checkResults()
-                : Stream.concat(checkResults(), Stream.of(new TargetReport(config.arn(), false, null, null)));
-    }
-
-    private Stream<TargetReport> checkResults() {
-        return targets.values().stream().mapMulti((upstream, reports) -> {
-            CheckResult verdict = upstream.health.verdict();
-            if (verdict != null) {
-                reports.accept(new TargetReport(
-                        upstream.target.key(), verdict.passed(), verdict.reason(), verdict.description()));
-            }
-        });
     }
 
     private boolean isHttp() {
@@ -244,25 +259,28 @@ final class TargetGroup {
         boolean wasHealthy = upstream.healthy();
         CheckResult before = upstream.health.verdict();
         upstream.health = upstream.health.after(result, config.healthCheck());
-        if (Objects.equals(before, upstream.health.verdict())) {
+        CheckResult verdict = upstream.health.verdict();
+        if (verdict == null || verdict.equals(before)) {
             return;
         }
+        String key = upstream.target.key();
+        balancer.report(key, new TargetReport(key, verdict.passed(), verdict.reason(), verdict.description()));
         startSlowly(upstream, wasHealthy);
-        updateEligible();
+        eligible.update(upstream);
+        updateCold();
         if (wasHealthy
-                && !eligible.contains(upstream)
+                && eligible.find(choice, upstream.token()) == null
                 && !isHttp()
                 && attributes.flag("target_health_state.unhealthy.connection_termination.enabled", true)) {
             upstream.abortTraffic();
         }
-        balancer.report();
     }
 
     /** A target that turns healthy enters slow start only beside one that takes a full share. */
     private void startSlowly(Upstream upstream, boolean wasHealthy) {
         if (!wasHealthy && upstream.healthy() && choice.slowStartMillis() > 0) {
             long now = Balancer.nowMillis();
-            boolean slowly = eligible.stream()
+            boolean slowly = eligible.all(choice).stream()
                     .anyMatch(other -> !other.equals(upstream) && other.healthy() && choice.weight(other, now) >= 1);
             upstream.slowStartSinceMillis = slowly ? now : 0;
         }

@@ -51,12 +51,13 @@ public final class BalancerHost implements AutoCloseable {
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
 
-    private final Map<DataPlaneFiles, DesiredFile> desiredFiles = new HashMap<>();
+    private final Map<DataPlaneFiles, StateFile<Desired>> desiredFiles = new HashMap<>();
+    private final Map<DataPlaneFiles, StateFile<Status>> statusFiles = new HashMap<>();
     private List<BalancerNode> balancerNodes = List.of();
     private Map<String, String> wiringErrors = Map.of();
 
-    /** The version of the status file that was reported; null to report again. */
-    private @Nullable String reported;
+    /** The status that was reported; null to report again. */
+    private @Nullable Status reported;
 
     private boolean started;
     private boolean exited;
@@ -170,7 +171,7 @@ public final class BalancerHost implements AutoCloseable {
                 new ServedClients.Desired(networks.serviceConnect().directory().toString(), message.serviceConnect()),
                 false);
         if (!desired.isEmpty() || !message.balancers().isEmpty()) {
-            DesiredFile file = desiredFiles.computeIfAbsent(files(), DesiredFile::new);
+            StateFile<Desired> file = desiredFiles.computeIfAbsent(files(), DataPlaneFiles::desiredFile);
             if (processes.isOver()) {
                 file.write(desired);
             } else {
@@ -238,13 +239,18 @@ public final class BalancerHost implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged file gives the same object.
     private void report() throws IOException {
-        Path file = processes.status();
-        String version = DataPlaneFiles.version(file);
-        if (version.equals(reported) || balancerNodes.isEmpty()) {
+        if (balancerNodes.isEmpty()) {
             return;
         }
-        Status status = DataPlaneFiles.read(file, Status.class);
+        Status status = statusFiles
+                .computeIfAbsent(processes.reporting(), DataPlaneFiles::statusFile)
+                .read();
+        Status latest = Objects.requireNonNullElse(status, Status.NONE);
+        if (latest == reported) {
+            return;
+        }
         var all = new ArrayList<BalancerNodeReport>();
         for (BalancerNode node : balancerNodes) {
             String error = wiringErrors.get(node.id());
@@ -259,7 +265,7 @@ public final class BalancerHost implements AutoCloseable {
                         node.id(), "the data plane exited and is restarting; see " + files().log(), List.of()));
             }
         }
-        reported = version;
+        reported = latest;
         reports.accept(new GantryBalancerMessage(all));
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * The files in a data plane's directory. Each has mode 0600, and all but the log are replaced atomically. A worker has
+ * The files in a data plane's directory. Each has mode 0600, and all but the logs are replaced atomically. A worker has
  * two such directories, the main one and {@code alternate} in it, which a {@link Replacement} swaps.
  */
 record DataPlaneFiles(Path directory) {
@@ -74,6 +74,14 @@ record DataPlaneFiles(Path directory) {
                     .toList();
         }
 
+        private Status withoutTargets() {
+            return new Status(
+                    nodes.stream()
+                            .map(node -> new BalancerNodeReport(node.id(), node.error(), List.of()))
+                            .toList(),
+                    failingTasks);
+        }
+
         private Stream<String> healthyNodes() {
             return nodes.stream().filter(node -> node.error() == null).map(BalancerNodeReport::id);
         }
@@ -114,11 +122,11 @@ record DataPlaneFiles(Path directory) {
     void prepareToReplace(DataPlaneFiles old) throws IOException {
         PrivateDirectory.ensure(directory);
         Files.deleteIfExists(status());
-        Desired latest = new DesiredFile(old).read();
+        Desired latest = old.desiredFile().read();
         if (latest == null) {
             throw new NoSuchFileException(old.desired().toString());
         }
-        new DesiredFile(this).writeWhole(latest);
+        desiredFile().writeWhole(latest);
         markCurrent();
     }
 
@@ -131,13 +139,27 @@ record DataPlaneFiles(Path directory) {
         return directory.resolve("desired.json");
     }
 
-    /** See {@link DesiredFile}. */
+    /** See {@link StateFile}. */
     Path desiredLog() {
         return directory.resolve("desired.log");
     }
 
+    /** Private keys do not stay on the disk after their balancer has left. */
+    StateFile<Desired> desiredFile() {
+        return new StateFile<>(
+                desired(),
+                desiredLog(),
+                Desired.class,
+                state -> state.nodes().stream().map(wired -> wired.node().id()).toList());
+    }
+
     Path status() {
         return directory.resolve("status.json");
+    }
+
+    /** Only the health of targets may be outdated in {@link #status}. */
+    StateFile<Status> statusFile() {
+        return new StateFile<>(status(), directory.resolve("status.log"), Status.class, Status::withoutTargets);
     }
 
     /** The worker touches it while it is connected to the control plane. */

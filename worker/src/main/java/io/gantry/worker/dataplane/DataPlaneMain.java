@@ -1,6 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.DirectoryLock;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
@@ -39,7 +40,8 @@ public final class DataPlaneMain {
 
     private final long startedNanos = System.nanoTime();
     private final DataPlaneFiles files;
-    private final DesiredFile desiredFile;
+    private final StateFile<Desired> desiredFile;
+    private final StateFile<Status> statusFile;
     private final DataPlaneProcess other;
     private final Keepalived keepalived;
     private final Vertx host = Transports.inHost();
@@ -48,15 +50,15 @@ public final class DataPlaneMain {
     private final ServedClients clients;
     private Role role = Role.ALONE;
     private Desired desired = Desired.NOTHING;
-
     private @Nullable Status written;
+    private boolean writtenAsLog;
     private String lastFailure = "";
     private long interval = System.currentTimeMillis() / TrafficCounts.INTERVAL_MILLIS;
 
     private DataPlaneMain(DataPlaneFiles files) {
         this.files = files;
-        desiredFile = new DesiredFile(files);
-
+        desiredFile = files.desiredFile();
+        statusFile = files.statusFile();
         keepalived = new Keepalived(files.directory());
         other = new DataPlaneProcess(files.other(), "");
         clients = new ServedClients(files.isAlternate() ? ListenerPorts.ALTERNATE_ADDRESS : ListenerPorts.ADDRESS);
@@ -145,11 +147,23 @@ public final class DataPlaneMain {
         }
         clients.reconcile(desired.serviceConnect(), role);
         // Last, because a successor's status can retire the old process.
-        var status = new Status(served.values().stream().map(this::report).toList(), clients.failingTasks());
-        if (!status.equals(written) || !Files.exists(files.status())) {
-            DataPlaneFiles.write(files.status(), status);
-            written = status;
+        writeStatus(new Status(
+                KeyedList.of(served.values().stream().map(this::report).toList(), BalancerNodeReport::id),
+                clients.failingTasks()));
+    }
+
+    /** A worker that writes no log may be of a release that reads none. */
+    private void writeStatus(Status status) throws IOException {
+        boolean asLog = desiredFile.wasLogged();
+        if (!status.equals(written) || asLog != writtenAsLog || !Files.exists(files.status())) {
+            if (asLog) {
+                statusFile.write(status);
+            } else {
+                statusFile.writeWhole(status);
+            }
         }
+        written = status;
+        writtenAsLog = asLog;
     }
 
     private void spoolTraffic() throws IOException, TimeoutException {

@@ -1,6 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.worker.network.WiredBalancerNode;
 import java.io.File;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class DataPlaneProcess {
             "-Dvertx.disableFileCPResolving=true");
 
     private final DataPlaneFiles files;
+    private final StateFile<DataPlaneFiles.Desired> desired;
     private final String classPath;
 
     /** An option on the command line that differs between builds. */
@@ -61,6 +63,7 @@ public final class DataPlaneProcess {
     DataPlaneProcess(DataPlaneFiles files, String classPath) {
         this.files = files;
         this.classPath = classPath;
+        desired = files.desiredFile();
         var description = new StringBuilder(Runtime.version().toString());
         for (String entry : classPath.split(File.pathSeparator, -1)) {
             var file = new File(entry);
@@ -154,10 +157,12 @@ public final class DataPlaneProcess {
 
     /** Writes a desired state that has only these balancer nodes. */
     public void desire(long sequence, List<WiredBalancerNode> nodes) throws IOException {
-        PrivateDirectory.ensure(files.directory());
-        DataPlaneFiles.write(
-                files.desired(),
-                new DataPlaneFiles.Desired(sequence, nodes, List.of(), ServedClients.Desired.NOTHING, false));
+        desired.write(new DataPlaneFiles.Desired(
+                sequence,
+                KeyedList.of(nodes, each -> each.node().id()),
+                List.of(),
+                ServedClients.Desired.NOTHING,
+                false));
     }
 
     /** Ends the worker's processes, of which there are two during a replacement, and waits. */

@@ -48,11 +48,11 @@ final class Replacement {
     }
 
     /** The old process's status counts until it is retired and its successor has one. */
-    Path status() {
+    DataPlaneFiles reporting() {
         return Files.exists(previous.files().desired())
                         && !(retired && Files.exists(current.files().status()))
-                ? previous.files().status()
-                : current.files().status();
+                ? previous.files()
+                : current.files();
     }
 
     /** Whether an old process still takes the new connections; valid after {@link #reconcile}. */
@@ -107,8 +107,8 @@ final class Replacement {
         if (seen.equals(versions) && now - checkAtNanos < 0) {
             return;
         }
-        Desired old = new DesiredFile(previous.files()).read();
-        Desired latest = new DesiredFile(current.files()).read();
+        Desired old = previous.files().desiredFile().read();
+        Desired latest = current.files().desiredFile().read();
         if (old == null || latest == null) {
             return;
         }
@@ -157,7 +157,7 @@ final class Replacement {
 
     private void write(Desired old, Desired next) throws IOException {
         if (!next.equals(old)) {
-            new DesiredFile(previous.files()).writeWhole(next);
+            previous.files().desiredFile().writeWhole(next);
         }
     }
 

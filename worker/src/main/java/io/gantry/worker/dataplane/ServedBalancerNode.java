@@ -1,5 +1,6 @@
 package io.gantry.worker.dataplane;
 
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.BalancerNodeReport;
@@ -56,7 +57,7 @@ final class ServedBalancerNode implements AutoCloseable {
     private volatile WiredBalancerNode wired;
     private volatile Map<Integer, Integer> localPorts = Map.of();
     private volatile Map<Integer, Integer> sparePorts = Map.of();
-    private volatile List<TargetReport> targets = List.of();
+    private volatile List<TargetReport> targets = KeyedList.empty();
     private @Nullable Running running;
     private @Nullable Published described;
     private @Nullable BalancerConfig applied;
@@ -105,15 +106,12 @@ final class ServedBalancerNode implements AutoCloseable {
 
     void reconcile(WiredBalancerNode desired, long sequence, Role role) throws IOException {
         BalancerNode node = desired.node();
-        if (described == null || described.sequence() != sequence || !desired.equals(wired)) {
-            described = shared.describe(node, sequence);
-            published = false;
-        }
-        Published own = described;
+        boolean loopback = desired.device() == null;
+        Published own = loopback ? describe(desired, sequence) : null;
+        described = own;
         wired = desired;
         long now = System.nanoTime();
-        boolean loopback = desired.device() == null;
-        if (!loopback || !shared.isSuperseded(node.address(), own)) {
+        if (own == null || !shared.isSuperseded(node.address(), own)) {
             currentAtNanos = now;
         }
         boolean wasStale = stale;
@@ -139,14 +137,26 @@ final class ServedBalancerNode implements AutoCloseable {
             retryAtNanos = now + RETRY.toNanos();
             apply(config);
         }
+        // An equal configuration may be another object, with which each later comparison would take long.
+        applied = config;
         redirect();
-        if (loopback && accepts() && !published) {
+        if (own != null && accepts() && !published) {
             shared.publish(node, own);
             published = true;
         } else if (loopback && !accepts()) {
             shared.remove(node);
             published = false;
         }
+    }
+
+    /** The digest reads the whole configuration, so it is computed only when that has changed. */
+    private Published describe(WiredBalancerNode desired, long sequence) {
+        Published next = described == null || !desired.equals(wired)
+                ? shared.describe(desired.node(), sequence)
+                : new Published(described.pid(), sequence, described.digest());
+        published &= next.equals(described)
+                && desired.node().address().equals(wired.node().address());
+        return next;
     }
 
     /** Renews the redirects until the listeners' own ports are bound. */
@@ -183,7 +193,6 @@ final class ServedBalancerNode implements AutoCloseable {
     }
 
     private void apply(BalancerConfig config) {
-        applied = config;
         try {
             BalancerServer server = server();
             server.logTo(accessLog.log());
@@ -257,7 +266,7 @@ final class ServedBalancerNode implements AutoCloseable {
                     port -> sparePorts.getOrDefault(port, 0),
                     (protocol, client, port) -> BalancerFronts.allows(
                             wired.node().ingress(), protocol.equals("udp") ? UDP : TCP, client, port),
-                    reports -> targets = List.copyOf(reports));
+                    reports -> targets = reports);
             running = new Running(namespace, vertx, new BalancerServer(environment));
         }
         return running.server();

@@ -7,6 +7,7 @@ import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.BalancerServer;
 import io.gantry.worker.balancer.BalancerServer.Side;
 import io.gantry.worker.network.WiredClient;
+import io.gantry.worker.serviceconnect.EgressConfig;
 import io.gantry.worker.serviceconnect.HostsFile;
 import io.gantry.worker.serviceconnect.ListenerPorts;
 import io.gantry.worker.serviceconnect.ProxyConfigs;
@@ -47,7 +48,7 @@ final class ServedClient implements AutoCloseable {
 
     private final BalancerServer egress;
     private final BalancerServer ingress;
-    private ListenerPorts ports = ListenerPorts.NONE;
+    private EgressConfig rendered = EgressConfig.NONE;
     private @Nullable ListenerPorts forwarded;
     private @Nullable List<Endpoint> applied;
     private @Nullable Role appliedRole;
@@ -84,6 +85,8 @@ final class ServedClient implements AutoCloseable {
         if (!endpoints.equals(applied)) {
             applyEgress(endpoints, role);
         }
+        // Equal endpoints may be other objects, with which each later comparison would take long.
+        applied = endpoints;
         appliedRole = role;
     }
 
@@ -109,8 +112,9 @@ final class ServedClient implements AutoCloseable {
      */
     private void applyEgress(List<Endpoint> endpoints, Role role) throws IOException, TimeoutException {
         applied = null;
-        ports = ports.next(endpoints);
-        BalancerConfig config = ProxyConfigs.egress(endpoints, ports);
+        rendered = rendered.next(endpoints);
+        ListenerPorts ports = rendered.ports();
+        BalancerConfig config = rendered.balancer();
         if (role == Role.RETIRED) {
             await(egress.apply(Retirement.withoutKeepAlive(config)));
         } else if (ports.equals(forwarded)) {
@@ -126,7 +130,6 @@ final class ServedClient implements AutoCloseable {
             Files.writeString(wired.hosts(), hosts.addition(), StandardOpenOption.APPEND);
             forwarded = ports;
         }
-        applied = endpoints;
     }
 
     /** Without the endpoints that the task did not call. */

@@ -29,7 +29,7 @@ final class ServedNames implements AutoCloseable {
     /** The namespace is identified by its inode, as a recreated router has the same path. */
     private record Endpoint(@Nullable Object namespace, String address, int port) {}
 
-    private record Running(NameServer server, WiredNameServer wired, String resolvConfVersion) {}
+    private record Running(NameServer server, String resolvConfVersion) {}
 
     private final Map<Endpoint, Running> running = new HashMap<>();
     private Set<String> errors = Set.of();
@@ -75,26 +75,23 @@ final class ServedNames implements AutoCloseable {
         Running old = running.get(endpoint);
         String resolvConf = DataPlaneFiles.version(RESOLV_CONF);
         NameServer server = old == null ? bind(wired) : old.server();
-        running.put(endpoint, new Running(server, wired, resolvConf));
+        running.put(endpoint, new Running(server, resolvConf));
         try {
-            if (old == null
-                    || !old.wired().equals(wired)
-                    || !old.resolvConfVersion().equals(resolvConf)) {
-                server.serve(zones(wired));
+            Zones zones = server.zones();
+            if (wired.namespace() == null) {
+                zones = zones.with(wired.publicZones(), List.of());
+            } else {
+                zones = zones.with(wired.privateZones(), wired.publicZones());
+                if (old == null || !old.resolvConfVersion().equals(resolvConf)) {
+                    zones = zones.forwardingTo(new Forwarder(new ResolverConfig().servers()));
+                }
             }
+            server.serve(zones);
         } finally {
             if (old == null) {
                 server.start();
             }
         }
-    }
-
-    private static Zones zones(WiredNameServer wired) {
-        if (wired.namespace() == null) {
-            return Zones.authoritative(wired.publicZones());
-        }
-        var forwarder = new Forwarder(new ResolverConfig().servers());
-        return Zones.ofVpc(wired.privateZones(), wired.publicZones(), forwarder);
     }
 
     private static NameServer bind(WiredNameServer wired) throws IOException {

@@ -62,6 +62,10 @@ public final class NameServer implements AutoCloseable {
         repeat(tcp, this::accept);
     }
 
+    public Zones zones() {
+        return zones;
+    }
+
     /** Replaces the zones for the following queries. */
     public void serve(Zones changed) {
         zones = changed;

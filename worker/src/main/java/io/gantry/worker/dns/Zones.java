@@ -1,10 +1,10 @@
 package io.gantry.worker.dns;
 
 import io.gantry.common.dns.Zone;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -16,30 +16,56 @@ import org.xbill.DNS.Type;
 public final class Zones {
     private static final int MAX_CNAMES = 8;
 
-    private final Map<Name, ZoneIndex> complete;
-    private final Map<Name, ZoneIndex> partial;
+    /** Of zones with the same name, the first is served. */
+    private record Indexes(List<Zone> zones, Map<String, ZoneIndex> byName, Map<Name, ZoneIndex> byOrigin) {
+        static final Indexes NONE = new Indexes(List.of(), Map.of(), Map.of());
+
+        Indexes next(List<Zone> changed) {
+            if (changed.equals(zones)) {
+                return new Indexes(changed, byName, byOrigin);
+            }
+            var next = new Indexes(changed, new HashMap<>(), new HashMap<>());
+            for (Zone zone : changed) {
+                ZoneIndex index =
+                        byName.containsKey(zone.name()) ? byName.get(zone.name()) : ZoneIndex.empty(zone.name());
+                if (index != null && !next.byOrigin.containsKey(index.origin())) {
+                    index = index.with(zone.records());
+                    next.byName.put(zone.name(), index);
+                    next.byOrigin.put(index.origin(), index);
+                }
+            }
+            return next;
+        }
+    }
+
+    private final Indexes complete;
+    private final Indexes partial;
     private final @Nullable Forwarder forwarder;
 
-    private Zones(List<Zone> complete, List<Zone> partial, @Nullable Forwarder forwarder) {
-        this.complete = index(complete);
-        this.partial = index(partial);
+    private Zones(Indexes complete, Indexes partial, @Nullable Forwarder forwarder) {
+        this.complete = complete;
+        this.partial = partial;
         this.forwarder = forwarder;
     }
 
     /** Refuses names outside the zones. */
     public static Zones authoritative(List<Zone> zones) {
-        return new Zones(zones, List.of(), null);
+        return new Zones(Indexes.NONE.next(zones), Indexes.NONE, null);
     }
 
-    /** Forwards the names that are outside the private zones and not in the public ones. */
-    public static Zones ofVpc(List<Zone> privateZones, List<Zone> publicZones, Forwarder forwarder) {
-        return new Zones(privateZones, publicZones, forwarder);
+    /**
+     * Indexes only the record sets that differ from the present ones.
+     *
+     * @param completeZones answer all names within them
+     * @param partialZones answer only the names for which they have records
+     */
+    public Zones with(List<Zone> completeZones, List<Zone> partialZones) {
+        return new Zones(complete.next(completeZones), partial.next(partialZones), forwarder);
     }
 
-    private static Map<Name, ZoneIndex> index(List<Zone> zones) {
-        return zones.stream()
-                .flatMap(ZoneIndex::of)
-                .collect(Collectors.toMap(ZoneIndex::origin, zone -> zone, (first, _) -> first));
+    /** Forwards the names that the zones do not answer. */
+    public Zones forwardingTo(Forwarder next) {
+        return new Zones(complete, partial, next);
     }
 
     boolean isRecursive() {
@@ -84,11 +110,11 @@ public final class Zones {
     }
 
     private @Nullable ZoneIndex zoneOf(Name name) {
-        ZoneIndex zone = closest(complete, name);
+        ZoneIndex zone = closest(complete.byOrigin(), name);
         if (zone != null) {
             return zone;
         }
-        zone = closest(partial, name);
+        zone = closest(partial.byOrigin(), name);
         ZoneIndex.NameRecords node = zone == null ? null : zone.find(name);
         return node != null && node.hasData() ? zone : null;
     }

@@ -27,15 +27,6 @@ public final class ProxyConfigs {
 
     private ProxyConfigs() {}
 
-    /** The proxy through which a task calls endpoints. */
-    public static BalancerConfig egress(List<Endpoint> endpoints, ListenerPorts ports) {
-        return config(
-                endpoints.stream().map(each -> listener(each, ports.of(each))).toList(),
-                endpoints.stream()
-                        .flatMap(each -> each.pools().stream().map(pool -> group(each, pool)))
-                        .toList());
-    }
-
     /** The relay from a task's ingress ports to its container ports. */
     public static BalancerConfig ingress(List<Ingress> ports) {
         var listeners = new ArrayList<Listener>();
@@ -45,12 +36,15 @@ public final class ProxyConfigs {
             var forward = List.of(new ListenerRule.Weighted(id, 1));
             listeners.add(listener(id, Protocol.TCP, ingress.port(), idle(0), List.of(rule(List.of(), forward))));
             groups.add(group(
-                    id, "", AppProtocol.TCP, List.of(new Server(id, "127.0.0.1", ingress.containerPort(), true))));
+                    id,
+                    "",
+                    AppProtocol.TCP,
+                    List.of(target(new Server(id, "127.0.0.1", ingress.containerPort(), true)))));
         }
         return config(listeners, groups);
     }
 
-    private static BalancerConfig config(List<Listener> listeners, List<TargetGroupConfig> groups) {
+    static BalancerConfig config(List<Listener> listeners, List<TargetGroupConfig> groups) {
         return new BalancerConfig(
                 "service-connect",
                 BalancerConfig.Type.APPLICATION,
@@ -64,7 +58,7 @@ public final class ProxyConfigs {
                 groups);
     }
 
-    private static Listener listener(Endpoint endpoint, int port) {
+    static Listener listener(Endpoint endpoint, int port) {
         Settings settings = endpoint.settings();
         var rules = new ArrayList<ListenerRule>();
         if (settings.protocol() != AppProtocol.TCP && endpoint.pools().size() > 1) {
@@ -116,7 +110,7 @@ public final class ProxyConfigs {
                         .toList();
     }
 
-    private static String id(Endpoint endpoint, Pool pool) {
+    static String id(Endpoint endpoint, Pool pool) {
         Settings settings = endpoint.settings();
         return String.join(
                 "/",
@@ -126,23 +120,23 @@ public final class ProxyConfigs {
                 pool.id());
     }
 
-    private static TargetGroupConfig group(Endpoint endpoint, Pool pool) {
+    static TargetGroupConfig group(Endpoint endpoint, Pool pool, List<TargetGroupConfig.Target> targets) {
         Settings settings = endpoint.settings();
-        return group(id(endpoint, pool), settings.discoveryName(), settings.protocol(), pool.servers());
+        return group(id(endpoint, pool), settings.discoveryName(), settings.protocol(), targets);
     }
 
     private static TargetGroupConfig group(
-            String id, String discoveryName, AppProtocol protocol, List<Server> servers) {
+            String id, String discoveryName, AppProtocol protocol, List<TargetGroupConfig.Target> targets) {
         return new TargetGroupConfig(
                 id,
                 protocol(protocol),
                 protocol == AppProtocol.HTTP2 || protocol == AppProtocol.GRPC ? "HTTP2" : "HTTP1",
                 Map.of(ServiceConnectAttributes.DISCOVERY_NAME, discoveryName),
                 NO_CHECK,
-                servers.stream().map(ProxyConfigs::target).toList());
+                targets);
     }
 
-    private static TargetGroupConfig.Target target(Server server) {
+    static TargetGroupConfig.Target target(Server server) {
         return new TargetGroupConfig.Target(
                 server.task(), server.address(), server.port(), !server.published(), !server.ready(), true);
     }

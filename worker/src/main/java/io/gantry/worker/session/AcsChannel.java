@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.TaskIdentifier;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.BalancerReportSender;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.FileSystemKey;
@@ -44,6 +45,7 @@ final class AcsChannel implements Link.Handler {
 
     private Timers.@Nullable Timer retry;
     private NetworkPatchReceiver networks;
+    private BalancerReportSender balancers = new BalancerReportSender(this::send);
     private boolean connectedOnce;
     private volatile boolean open;
     private @Nullable String verificationId;
@@ -108,6 +110,7 @@ final class AcsChannel implements Link.Handler {
     public void opened() {
         connectedOnce = true;
         networks = newNetworkReceiver();
+        balancers = new BalancerReportSender(this::send);
         open = true;
         log.atInfo().addKeyValue("address", String.valueOf(link.uri())).log("connected");
         send(new AcsMessage.GantryInventoryMessage(parts.tasks().known()));
@@ -124,6 +127,10 @@ final class AcsChannel implements Link.Handler {
     /** May be called from any thread. */
     boolean isOpen() {
         return open;
+    }
+
+    void report(AcsMessage.GantryBalancerMessage status) {
+        balancers.send(status, parts.clock().nanoTime());
     }
 
     void send(AcsMessage message) {
@@ -155,7 +162,10 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryLeaseMessage lease -> leases.received(lease);
             case AcsMessage.GantryTaskLeasesMessage(var tasks) -> save(() -> updateLeases(tasks));
             case AcsMessage.GantryNetworkMessage network -> parts.tasks().updateNetworks(network);
-            case AcsMessage.GantryNetworkPatchMessage patch -> networks.received(patch);
+            case AcsMessage.GantryNetworkPatchMessage patch -> {
+                balancers.enablePatches();
+                networks.received(patch);
+            }
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
@@ -179,6 +189,7 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.IAMRoleCredentialsAckRequest _,
                     AcsMessage.GantryInventoryMessage _,
                     AcsMessage.GantryBalancerMessage _,
+                    AcsMessage.GantryBalancerPatchMessage _,
                     AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryTaskLeasesAck _,

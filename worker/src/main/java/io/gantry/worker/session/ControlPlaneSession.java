@@ -245,7 +245,7 @@ public final class ControlPlaneSession {
 
     /** Sends the status of the balancer nodes, if there is a connection. */
     public void report(AcsMessage.GantryBalancerMessage status) {
-        acs.send(status);
+        acs.report(status);
     }
 
     /** Sends the status of volumes and jobs, if there is a connection. */

@@ -15,8 +15,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.OutlierState;
-import io.gantry.worker.serviceconnect.ListenerPorts;
-import io.gantry.worker.serviceconnect.ProxyConfigs;
+import io.gantry.worker.serviceconnect.EgressConfig;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
@@ -64,9 +63,12 @@ final class ServiceConnectProxyTest {
         serve(pool("all", 1, 1, targets));
     }
 
+    private EgressConfig egress = EgressConfig.NONE;
+
     private void serve(Pool... pools) {
         var endpoints = List.of(new Endpoint(new Alias("back", 80), settings, List.of(pools)));
-        await(proxy.apply(ProxyConfigs.egress(endpoints, ListenerPorts.NONE.next(endpoints))));
+        egress = egress.next(endpoints);
+        await(proxy.apply(egress.balancer()));
     }
 
     private List<String> bodies(int count, String... headers) {

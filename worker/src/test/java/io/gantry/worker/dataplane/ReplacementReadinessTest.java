@@ -74,11 +74,11 @@ final class ReplacementReadinessTest {
 
         successor.desire(2, List.of());
         assertThat(oldAfterReconcile().sequence()).isEqualTo(2);
-        assertThat(replacement.status()).isEqualTo(old.files().status());
+        assertThat(replacement.reporting().status()).isEqualTo(old.files().status());
 
         report(successor, HEALTHY, FAILED_IN_BOTH);
         assertThat(oldAfterReconcile().retired()).isTrue();
-        assertThat(replacement.status()).isEqualTo(successor.files().status());
+        assertThat(replacement.reporting().status()).isEqualTo(successor.files().status());
     }
 
     @Test
@@ -94,7 +94,7 @@ final class ReplacementReadinessTest {
         report(successor, HEALTHY);
 
         assertThat(oldAfterReconcile().retired()).isFalse();
-        assertThat(replacement.status()).isEqualTo(old.files().status());
+        assertThat(replacement.reporting().status()).isEqualTo(old.files().status());
     }
 
     @Test

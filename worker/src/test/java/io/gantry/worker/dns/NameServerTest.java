@@ -70,6 +70,10 @@ final class NameServerTest {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
+    private static Zones ofVpc(List<Zone> privateZones, List<Zone> publicZones, Forwarder forwarder) {
+        return Zones.authoritative(List.of()).with(privateZones, publicZones).forwardingTo(forwarder);
+    }
+
     private int start(Zones zones) throws IOException {
         int port = TestPorts.reserve(1);
         var server = new NameServer(loopback(port));
@@ -143,7 +147,7 @@ final class NameServerTest {
     @Test
     void aTruncatedAnswerHoldsTheRecordsThatFit() throws Exception {
         int upstream = start(Zones.authoritative(List.of(ZONE)));
-        int forwarding = start(Zones.ofVpc(List.of(), List.of(), new Forwarder(List.of(loopback(upstream)))));
+        int forwarding = start(ofVpc(List.of(), List.of(), new Forwarder(List.of(loopback(upstream)))));
         for (int port : List.of(upstream, forwarding)) {
             assertThat(dig(port, "+ignore +noedns big.app.test")).contains(" tc ", "ANSWER: 30,", "rcvd: 510");
             assertThat(dig(port, "+ignore +bufsize=100 big.app.test")).contains(" tc ", "ANSWER: 29,");
@@ -177,7 +181,7 @@ final class NameServerTest {
                 return packet;
             }));
             var forwarder = new Forwarder(List.of(loopback(upstream.getLocalPort())));
-            return dig(start(Zones.ofVpc(List.of(), List.of(), forwarder)), "+ignore +noedns a.test");
+            return dig(start(ofVpc(List.of(), List.of(), forwarder)), "+ignore +noedns a.test");
         }
     }
 
@@ -216,7 +220,7 @@ final class NameServerTest {
                 RecordSet.simple("hidden.app.test", "A", 30, List.of("192.0.2.3"))))));
         Zone published = zone("outside.test.", RecordSet.simple("own.outside.test", "A", 30, List.of("192.0.2.4")));
         var forwarder = new Forwarder(List.of(loopback(TestPorts.reserve(1)), loopback(upstream)));
-        int port = start(Zones.ofVpc(List.of(ZONE), List.of(published), forwarder));
+        int port = start(ofVpc(List.of(ZONE), List.of(published), forwarder));
 
         assertThat(dig(port, "+short real.outside.test outside.test own.outside.test"))
                 .isEqualTo("192.0.2.1\n192.0.2.2\n192.0.2.4");

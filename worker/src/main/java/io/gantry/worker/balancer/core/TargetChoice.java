@@ -2,6 +2,8 @@ package io.gantry.worker.balancer.core;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,32 +35,38 @@ public record TargetChoice(String algorithm, long slowStartMillis, int minHealth
                 group.number(MIN_HEALTHY + "percentage", 0));
     }
 
-    /** The targets that may get new requests: the healthy ones or, failing open, all that do not drain. */
-    public <T extends Candidate> List<T> eligible(List<T> targets) {
-        List<T> registered =
-                targets.stream().filter(target -> !target.draining()).toList();
-        List<T> healthy = registered.stream().filter(Candidate::healthy).toList();
-        boolean enough = healthy.size() >= Math.max(1, minHealthy)
-                && healthy.size() * 100 >= minHealthyPercent * registered.size();
-        return enough ? healthy : registered;
+    /**
+     * Picks the next usable target in turn, which one in slow start may pass up; null if none is usable.
+     *
+     * @param turns counts up
+     */
+    public <T extends Candidate> @Nullable T pick(
+            List<T> eligible, Predicate<T> usable, LongSupplier turns, long nowMillis, RandomGenerator random) {
+        int size = eligible.size();
+        long offset = algorithm.equals("weighted_random") ? random.nextInt() : 0;
+        boolean anyUsable = false;
+        for (int step = 0; step < size || anyUsable; step++) {
+            int position = Math.floorMod(turns.getAsLong() + offset, size);
+            T next = eligible.get(position);
+            if (usable.test(next)) {
+                anyUsable = true;
+                double weight = weight(next, nowMillis);
+                if (weight >= 1 || random.nextDouble() < weight) {
+                    return algorithm.equals("least_outstanding_requests")
+                            ? leastOutstanding(eligible, usable, position)
+                            : next;
+                }
+            }
+        }
+        return null;
     }
 
-    /** Picks one of the eligible targets; {@code turn} counts the group's picks. */
-    public <T extends Candidate> @Nullable T pick(List<T> eligible, long turn, long nowMillis, RandomGenerator random) {
-        if (eligible.isEmpty()) {
-            return null;
-        }
-        if (algorithm.equals("weighted_random")
-                || (slowStartMillis > 0 && eligible.stream().anyMatch(target -> weight(target, nowMillis) < 1))) {
-            return WeightedChoice.pick(eligible, target -> weight(target, nowMillis), random);
-        }
-        int first = Math.floorMod(turn, eligible.size());
+    /** Of equally busy targets, the first from this position on. */
+    private static <T extends Candidate> T leastOutstanding(List<T> eligible, Predicate<T> usable, int first) {
         T chosen = eligible.get(first);
-        if (algorithm.equals("least_outstanding_requests")) {
-            for (int i = 1; i < eligible.size(); i++) {
-                T other = eligible.get((first + i) % eligible.size());
-                chosen = other.outstanding() < chosen.outstanding() ? other : chosen;
-            }
+        for (int i = 1; i < eligible.size() && chosen.outstanding() > 0; i++) {
+            T other = eligible.get((first + i) % eligible.size());
+            chosen = other.outstanding() < chosen.outstanding() && usable.test(other) ? other : chosen;
         }
         return chosen;
     }
@@ -71,12 +79,12 @@ public record TargetChoice(String algorithm, long slowStartMillis, int minHealth
     }
 
     /** Rendezvous hashing: a client moves only when its target leaves, or to a new target. */
-    public static <T extends Candidate> @Nullable T bySource(List<T> eligible, String address) {
+    public static <T extends Candidate> @Nullable T bySource(List<T> eligible, Predicate<T> usable, String address) {
         T chosen = null;
         long best = Long.MIN_VALUE;
         for (T target : eligible) {
             long score = new SplittableRandom(((long) target.token().hashCode() << 32) + address.hashCode()).nextLong();
-            if (score >= best) {
+            if (score >= best && usable.test(target)) {
                 best = score;
                 chosen = target;
             }

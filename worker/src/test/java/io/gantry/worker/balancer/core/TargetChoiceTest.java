@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,14 +38,20 @@ final class TargetChoiceTest {
         assertThat(picks).doesNotContain("off");
     }
 
+    private static List<Target> eligible(Map<String, String> attributes, Target... targets) {
+        var eligible = new EligibleTargets<Target>();
+        List.of(targets).forEach(eligible::update);
+        return eligible.all(choice(attributes));
+    }
+
     @Test
     void failingOpenLeavesOutDrainingTargets() {
-        assertThat(choice(Map.of()).eligible(List.of(HEALTHY, UNHEALTHY, DRAINING)))
-                .containsExactly(HEALTHY);
-        assertThat(choice(Map.of()).eligible(List.of(UNHEALTHY, DRAINING))).containsExactly(UNHEALTHY);
-        assertThat(choice(Map.of(
-                                "target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage", "51"))
-                        .eligible(List.of(HEALTHY, UNHEALTHY)))
+        assertThat(eligible(Map.of(), HEALTHY, UNHEALTHY, DRAINING)).containsExactly(HEALTHY);
+        assertThat(eligible(Map.of(), UNHEALTHY, DRAINING)).containsExactly(UNHEALTHY);
+        assertThat(eligible(
+                        Map.of("target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage", "51"),
+                        HEALTHY,
+                        UNHEALTHY))
                 .hasSize(2);
     }
 
@@ -52,21 +59,39 @@ final class TargetChoiceTest {
     void slowStartRaisesTheShareLinearly() {
         var starting = new Target("starting", true, false, 0, 1_000);
         TargetChoice choice = choice(Map.of("slow_start.duration_seconds", "100"));
+        var turns = new AtomicLong();
         Map.of(26_000, 2_000, 51_000, 3_333, 101_000, 5_000)
                 .forEach((now, expected) -> assertThat(IntStream.range(0, 10_000)
-                                .filter(turn ->
-                                        starting.equals(choice.pick(List.of(HEALTHY, starting), turn, now, random)))
+                                .filter(_ -> starting.equals(choice.pick(
+                                        List.of(HEALTHY, starting), _ -> true, turns::getAndIncrement, now, random)))
                                 .count())
                         .isBetween(expected - 200L, expected + 200L));
+    }
+
+    @Test
+    void theLeastBusyUsableTargetIsPicked() {
+        List<Target> targets = IntStream.of(3, 0, 2, 1)
+                .mapToObj(busy -> new Target("t" + busy, true, false, busy, 0))
+                .toList();
+        TargetChoice choice = choice(Map.of("load_balancing.algorithm.type", "least_outstanding_requests"));
+        var turns = new AtomicLong();
+        for (int i = 0; i < targets.size(); i++) {
+            assertThat(choice.pick(targets, each -> each.outstanding() > 0, turns::getAndIncrement, 1, random)
+                            .token())
+                    .isEqualTo("t1");
+        }
+        assertThat(choice.pick(targets, _ -> false, turns::getAndIncrement, 1, random))
+                .isNull();
     }
 
     @Test
     void aSourceKeepsItsTargetWhenAnotherLeaves() {
         Set<Target> chosen = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            Target before = TargetChoice.bySource(List.of(HEALTHY, UNHEALTHY, DRAINING), "10.0.0." + i);
+            Target before = TargetChoice.bySource(List.of(HEALTHY, UNHEALTHY, DRAINING), _ -> true, "10.0.0." + i);
             chosen.add(before);
-            assertThat(before).isIn(DRAINING, TargetChoice.bySource(List.of(UNHEALTHY, HEALTHY), "10.0.0." + i));
+            assertThat(before)
+                    .isIn(DRAINING, TargetChoice.bySource(List.of(UNHEALTHY, HEALTHY), _ -> true, "10.0.0." + i));
         }
         assertThat(chosen).hasSize(3);
     }

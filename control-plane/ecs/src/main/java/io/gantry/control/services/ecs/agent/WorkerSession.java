@@ -268,7 +268,8 @@ public final class WorkerSession {
         switch (message) {
             case TaskStopVerificationMessage question -> inventory.verifyStops(question);
             case GantryInventoryMessage report -> inventory.reconcile(report);
-            case AcsMessage.GantryBalancerMessage(var nodes) -> balancers.received(nodes);
+            case AcsMessage.GantryBalancerMessage status -> balancers.received(status);
+            case AcsMessage.GantryBalancerPatchMessage patch -> balancers.received(patch);
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
             case GantryHeartbeatMessage(long number) -> renew(number);
             case AcsMessage.GantryTaskLeasesAck(var held) -> leases.confirmed(held);
