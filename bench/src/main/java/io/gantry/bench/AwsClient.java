@@ -99,7 +99,8 @@ record AwsClient(Api api) {
         signed.forEach(request::header);
         HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {
-            throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
+            String message = "HTTP " + response.statusCode() + ": " + response.body();
+            throw response.statusCode() == 503 ? new HttpConnection.BusyException(message) : new IOException(message);
         }
         return response.body();
     }

@@ -14,7 +14,11 @@ final class FargateScale {
     static final List<String> HEAP = List.of("-Xmx1g");
 
     private static final int MAX_WARM_UP_TASKS = 200;
-    private static final Duration MAX_WARM_UP = Duration.ofSeconds(10);
+    private static final Duration MAX_WARM_UP = Duration.ofSeconds(25);
+
+    /** A node reconciles a service again 40 s after each of its tasks has started. */
+    private static final Duration SETTLING = Duration.ofSeconds(41);
+
     private static final int MIN_ROUNDS = 3;
     private static final int MAX_ROUNDS = 21;
     private static final Duration MAX_ROUNDS_TIME = Duration.ofSeconds(20);
@@ -95,7 +99,9 @@ final class FargateScale {
 
     private Result measure() throws Exception {
         int desired = services.tasksOf(0);
+        long filled = System.nanoTime();
         warmUp(desired);
+        Thread.sleep(Math.max(0, SETTLING.toMillis() - (long) Measured.millisSince(filled)));
         var idle = new ArrayList<Cpu>();
         Cpu first = cpu();
         for (int i = 0; i < IDLE_INTERVALS; i++) {

@@ -210,8 +210,12 @@ final class FargateServices {
 
     /** Whether a service has exactly so many targets, and all are healthy. */
     boolean hasTargets(int service, int desired) throws IOException, InterruptedException {
-        return client.elb("DescribeTargetHealth&TargetGroupArn=" + targetGroups.get(service), "State")
-                .equals(Collections.nCopies(desired, "healthy"));
+        try {
+            return client.elb("DescribeTargetHealth&TargetGroupArn=" + targetGroups.get(service), "State")
+                    .equals(Collections.nCopies(desired, "healthy"));
+        } catch (HttpConnection.BusyException overloaded) {
+            return false;
+        }
     }
 
     private JsonObject describe(String cluster, String service) throws IOException {

@@ -15,7 +15,6 @@ import io.gantry.common.traffic.TargetReport;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocket;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -117,13 +116,10 @@ final class FargateWorker {
             reports.enablePatches();
         }
         TARGET.matcher(frame).results().forEach(match -> {
-            if (match.group(2) == null) {
-                targets = targets.with(match.group(1), new TargetReport(match.group(1), true, null, null));
-            } else {
-                targets = targets.without(match.group(1));
-            }
+            String key = match.group(1);
+            targets = targets.with(key, match.group(2) == null ? new TargetReport(key, true, null, null) : null);
         });
-        if (!reportDue && !targets.equals(reported)) {
+        if (!reportDue) {
             reportDue = true;
             vertx.setTimer(REPORT_MILLIS, _ -> report());
         }
@@ -131,11 +127,13 @@ final class FargateWorker {
 
     private void report() {
         reportDue = false;
-        reported = targets;
-        List<BalancerNodeReport> nodes = balancerNodes.stream()
+        var status = new GantryBalancerMessage(balancerNodes.stream()
                 .map(node -> new BalancerNodeReport(node, null, targets))
-                .toList();
-        reports.send(new GantryBalancerMessage(nodes), System.nanoTime());
+                .toList());
+        if (!status.equals(reported)) {
+            reported = status;
+            reports.send(status, System.nanoTime());
+        }
     }
 
     private void send(AcsMessage message) {
