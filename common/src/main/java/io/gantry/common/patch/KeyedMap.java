@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link KeyedList} as a map. */
-final class KeyedMap<T> extends AbstractMap<String, T> {
+public final class KeyedMap<T> extends AbstractMap<String, T> {
     private final KeyedList<T> list;
 
     KeyedMap(KeyedList<T> list) {

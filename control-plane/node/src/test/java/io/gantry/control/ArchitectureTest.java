@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.control.aws.JsonForm;
 import java.net.URI;
 import java.time.Instant;
@@ -41,6 +42,7 @@ class ArchitectureTest {
     };
 
     private static final DescribedPredicate<JavaClass> PURE_DEPENDENCIES = resideInAnyPackage(PURE)
+            .or(JavaClass.Predicates.belongToAnyOf(KeyedList.class))
             .or(resideInAnyPackage(
                     "java.lang..",
                     "java.util..",

@@ -1,5 +1,7 @@
 package io.gantry.control.kernel.budget;
 
+import io.gantry.common.patch.KeyedList;
+import io.gantry.common.patch.KeyedMap;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -54,6 +56,9 @@ final class HeapEstimate {
         if (before instanceof List<?> old && after instanceof List<?> now && !old.isEmpty() && !now.isEmpty()) {
             return differenceOfItems(old, now);
         }
+        if (before instanceof KeyedMap<?> old && after instanceof KeyedMap<?> now && !old.isEmpty() && !now.isEmpty()) {
+            return differenceOfEntries(old, now);
+        }
         if (!(before instanceof Record) || after == null || before.getClass() != after.getClass()) {
             return of(after) - of(before);
         }
@@ -77,6 +82,23 @@ final class HeapEstimate {
             }
         }
         return sum(after.subList(shared, after.size()), REFERENCE_BYTES) - removed;
+    }
+
+    private static long differenceOfEntries(Map<String, ?> before, Map<String, ?> after) {
+        var changed = new ArrayList<String>();
+        rows(after).forEachChange(rows(before), (key, _) -> changed.add(key));
+        return changed.stream()
+                .mapToLong(key -> ofEntry(key, after.get(key)) - ofEntry(key, before.get(key)))
+                .sum();
+    }
+
+    @SuppressWarnings("unchecked") // The values are only compared.
+    private static KeyedList<Object> rows(Map<String, ?> map) {
+        return KeyedList.of((Map<String, Object>) map);
+    }
+
+    private static long ofEntry(String key, @Nullable Object value) {
+        return value == null ? 0 : MAP_ENTRY_BYTES + of(key) + of(value);
     }
 
     private static boolean isLatin1(String text) {

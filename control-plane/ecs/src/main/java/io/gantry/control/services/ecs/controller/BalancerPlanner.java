@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.controller;
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.table.SortedTable;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
@@ -21,10 +22,11 @@ import io.gantry.control.services.elb.core.Placement.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 
@@ -40,20 +42,13 @@ final class BalancerPlanner {
 
     private final State root;
     private final long nowMillis;
-
-    /** The workers that can host balancers. */
-    private final Map<WorkerId, Worker> workers = new TreeMap<>();
-
+    private final SortedTable<WorkerId, Worker> workers;
     private final Map<WorkerId, Integer> balancerNodeCounts = new HashMap<>();
 
     private BalancerPlanner(State root, long nowMillis) {
         this.root = root;
         this.nowMillis = nowMillis;
-        ClusterState.of(root).workers().forEach((id, worker) -> {
-            if (hostsBalancers(worker)) {
-                workers.put(id, worker);
-            }
-        });
+        workers = ClusterState.of(root).workers();
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
                 .forEach(balancerNode -> balancerNodeCounts.merge(balancerNode.worker(), 1, Integer::sum));
@@ -79,11 +74,7 @@ final class BalancerPlanner {
 
     private List<Command> commands() {
         var commands = new ArrayList<Command>();
-        List<String> ranges = workers.values().stream()
-                .map(worker -> String.valueOf(rangeOf(worker)))
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> ranges = ranges();
         if (!ranges.isEmpty() && !ranges.equals(BalancerAddresses.ranges(root))) {
             commands.add(new BalancerAddresses.SetRanges(ranges));
         }
@@ -97,13 +88,29 @@ final class BalancerPlanner {
         return commands;
     }
 
+    /** Parses each text once, as most workers have the same. */
+    private List<String> ranges() {
+        var texts = new HashSet<@Nullable String>();
+        workers.forEach((_, worker) -> {
+            if (worker.status() != Worker.Status.INACTIVE) {
+                texts.add(worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE));
+            }
+        });
+        return texts.stream()
+                .flatMap(text -> Stream.ofNullable(text == null ? null : IpRange.ipv4Block(text)))
+                .map(IpRange::toString)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private @Nullable Command place(State state, Placement placement) {
         Resource<ElbState.BalancerRow> row = ElbState.BALANCERS.find(state, placement.balancerArn());
         if (row == null) {
             return null;
         }
         LoadBalancer balancer = row.model().balancer();
-        List<Host> added = hasFreeAddress(state, balancer) ? newHosts(placement) : List.of();
+        List<Host> added = newHosts(state, balancer, placement);
         List<Host> hosts = keptHosts(state, placement, added.size());
         hosts.addAll(added);
         boolean unchanged = hosts.equals(placement.nodes().stream()
@@ -141,14 +148,14 @@ final class BalancerPlanner {
         return hosts;
     }
 
-    private List<Host> newHosts(Placement placement) {
+    private List<Host> newHosts(State state, LoadBalancer balancer, Placement placement) {
         long wanted = placement.nodes().stream()
                 .filter(balancerNode -> isWanted(placement, balancerNode))
                 .count();
-        if (wanted >= NODES_PER_BALANCER) {
+        if (wanted >= NODES_PER_BALANCER || !hasFreeAddress(state, balancer)) {
             return List.of();
         }
-        List<Host> added = workers.values().stream()
+        List<Host> added = workers.values()
                 .filter(worker -> worker.connected() && isEligible(worker))
                 .filter(worker -> canHost(placement, worker) && placement.nodeOn(worker.id()) == null)
                 .sorted(Comparator.comparing(worker -> balancerNodeCounts.getOrDefault(worker.id(), 0)))
@@ -185,7 +192,10 @@ final class BalancerPlanner {
     /** Null if the worker can no longer host the balancer node. */
     private @Nullable Worker workerOf(Placement placement, Node balancerNode) {
         Worker worker = workers.get(balancerNode.worker());
-        return worker != null && canHost(placement, worker) && tunnelOf(worker).equals(balancerNode.tunnel())
+        return worker != null
+                        && worker.status() != Worker.Status.INACTIVE
+                        && canHost(placement, worker)
+                        && tunnelOf(worker).equals(balancerNode.tunnel())
                 ? worker
                 : null;
     }

@@ -22,6 +22,11 @@ import software.amazon.awssdk.services.ec2.model.Route;
  * of them are stored.
  */
 public final class DefaultVpc {
+    private record Rows(AccountRegion region, List<Resource<?>> all) {}
+
+    /** The rows that were computed last. Placing one task reads them several times, also in another VPC. */
+    private static volatile @Nullable Rows recent;
+
     private DefaultVpc() {}
 
     public static String id(View view) {
@@ -59,8 +64,17 @@ public final class DefaultVpc {
         return Check.present(Ec2State.TYPES.get(row.id().substring(0, row.id().indexOf('-'))), row.id());
     }
 
-    /** The rows have version 1 before and after they are stored, so that updates of them apply. */
     private static List<Resource<?>> rows(View view) {
+        Rows rows = recent;
+        if (rows == null || !rows.region().equals(regionOf(view))) {
+            rows = new Rows(regionOf(view), List.copyOf(computeRows(view)));
+            recent = rows;
+        }
+        return rows.all();
+    }
+
+    /** The rows have version 1 before and after they are stored, so that updates of them apply. */
+    private static List<Resource<?>> computeRows(View view) {
         AccountRegion region = regionOf(view);
         String id = id(view);
         String gateway = Ec2Ids.derive("igw", id);

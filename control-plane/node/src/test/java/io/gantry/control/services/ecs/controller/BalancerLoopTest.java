@@ -9,6 +9,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.TestNode;
+import io.gantry.control.kernel.budget.StateBudget;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -196,6 +198,7 @@ final class BalancerLoopTest {
         boolean[] connected = {true, true};
         boolean[] failing = {false, false};
         nodes().forEach(each -> report(each, null));
+        var budget = new StateBudget(node.log, node.log::state, 1, Set.of());
         var random = new Random(1);
         for (int step = 0; step < 400; step++) {
             int i = random.nextInt(2);
@@ -226,6 +229,9 @@ final class BalancerLoopTest {
                     placement().region(),
                     new BalancerNodes.ReportNode(from.id(), failing[i] ? "port in use" : null, changed, removed)));
             pass(1);
+            assertThat(budget.measure())
+                    .as("the estimate that follows the changes")
+                    .isEqualTo(new StateBudget(node.log, node.log::state, 1, Set.of()).measure());
             for (String each : keys) {
                 var votes = new HashSet<Boolean>();
                 for (int voter = 0; voter < 2; voter++) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
 import io.gantry.control.services.ec2.core.TaskInterface;
@@ -25,6 +26,7 @@ import io.gantry.control.services.ecs.core.state.Staging;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import java.util.HashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -94,6 +96,10 @@ final class ServiceConnectEdits {
         }
         Revision known = before == null ? null : before.revision(number);
         List<Port> ports = known == null ? ports(connect, deployment.taskDefinition()) : known.ports();
+        var instances = new HashMap<TaskId, Instance>();
+        if (known != null) {
+            known.instances().forEach(each -> instances.put(each.task(), each));
+        }
         return new Revision(
                 number,
                 connect.namespaceId(),
@@ -103,11 +109,11 @@ final class ServiceConnectEdits {
                         .filter(task -> task.deployment() == number)
                         // No other change tells a worker of a client without an interface.
                         .filter(task -> !ports.isEmpty() || BridgeTasks.includes(task))
-                        .flatMap(this::instance)
+                        .flatMap(task -> instance(task, instances.get(task.id())))
                         .toList());
     }
 
-    private Stream<Instance> instance(Task task) {
+    private Stream<Instance> instance(Task task, @Nullable Instance known) {
         boolean ready = task.wanted()
                 && task.last() == Task.Status.RUNNING
                 && task.passing()
@@ -116,6 +122,11 @@ final class ServiceConnectEdits {
         if (BridgeTasks.includes(task)) {
             String address = HostAddress.of(edit.worker(task.worker()));
             return address == null ? Stream.empty() : Stream.of(new Instance(task.id(), "", address, ready));
+        }
+        // A task keeps its interface until it stops.
+        if (known != null) {
+            return Stream.of(
+                    known.ready() == ready ? known : new Instance(task.id(), known.vpcId(), known.address(), ready));
         }
         TaskInterface eni = TaskInterfaces.of(edit.tx, task.id().toString());
         return eni == null ? Stream.of() : Stream.of(new Instance(task.id(), eni.vpcId(), eni.privateIp(), ready));
