@@ -15,6 +15,7 @@ import io.gantry.common.traffic.TargetReport;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocket;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -116,10 +117,13 @@ final class FargateWorker {
             reports.enablePatches();
         }
         TARGET.matcher(frame).results().forEach(match -> {
-            String key = match.group(1);
-            targets = targets.with(key, match.group(2) == null ? new TargetReport(key, true, null, null) : null);
+            if (match.group(2) == null) {
+                targets = targets.with(match.group(1), new TargetReport(match.group(1), true, null, null));
+            } else {
+                targets = targets.without(match.group(1));
+            }
         });
-        if (!reportDue) {
+        if (!reportDue && !targets.equals(reported)) {
             reportDue = true;
             vertx.setTimer(REPORT_MILLIS, _ -> report());
         }
@@ -127,13 +131,11 @@ final class FargateWorker {
 
     private void report() {
         reportDue = false;
-        var status = new GantryBalancerMessage(balancerNodes.stream()
+        reported = targets;
+        List<BalancerNodeReport> nodes = balancerNodes.stream()
                 .map(node -> new BalancerNodeReport(node, null, targets))
-                .toList());
-        if (!status.equals(reported)) {
-            reported = status;
-            reports.send(status, System.nanoTime());
-        }
+                .toList();
+        reports.send(new GantryBalancerMessage(nodes), System.nanoTime());
     }
 
     private void send(AcsMessage message) {
