@@ -50,6 +50,10 @@ public record VpcNetwork(
         return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings);
     }
 
+    public VpcNetwork withInterfaces(List<Interface> changed, List<Group> theirGroups) {
+        return new VpcNetwork(id, vni, cidrs, changed, theirGroups, balancers, encryption, foreign, peerings);
+    }
+
     public VpcNetwork withEncryption(List<Interface> changed, Encryption added) {
         return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added, foreign, peerings);
     }

@@ -56,6 +56,11 @@ public final class KeyedList<T> extends AbstractList<T> {
         return new KeyedList<>(editor.done());
     }
 
+    /** A list that is known to be keyed, or else empty. */
+    public static <T> KeyedList<T> from(List<T> list) {
+        return list.isEmpty() ? empty() : (KeyedList<T>) list;
+    }
+
     /** As {@link List#copyOf}, but a keyed list stays one. */
     public static <T> List<T> immutable(List<T> list) {
         return list instanceof KeyedList<T> ? list : List.copyOf(list);

@@ -50,7 +50,7 @@ import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecr.EcrModule;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecs.EcsModule;
-import io.gantry.control.services.ecs.agent.ZoneUpdates;
+import io.gantry.control.services.ecs.agent.ZoneCache;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.api.instance.InstancePorts;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
@@ -192,7 +192,7 @@ public final class Modules implements Schema.Source {
                         choices.ecs().machines(),
                         (state, group) -> GroupWorkers.of(state, group).statuses(),
                         new InstancePorts()),
-                new Route53Module(node, ZoneUpdates.SOURCES),
+                new Route53Module(node, ZoneCache.SOURCES),
                 new CloudMapModule(node),
                 new CloudWatchModule(node),
                 new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),

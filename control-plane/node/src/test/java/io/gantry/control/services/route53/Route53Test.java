@@ -4,7 +4,6 @@ import static io.gantry.control.services.elb.ElbFixture.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.common.dns.Zone;
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
 import io.gantry.common.wire.Identity;
@@ -12,6 +11,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.TestUsers;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.route53.core.RenderedZone;
 import io.gantry.control.services.route53.core.ZoneRenderer;
 import io.gantry.control.services.route53.core.ZoneRow;
 import java.io.IOException;
@@ -127,9 +127,9 @@ final class Route53Test {
         return new ZoneRenderer(node.context.replica().state(), account, List.of());
     }
 
-    private static List<String> addresses(List<Zone> zones) {
+    private static List<String> addresses(List<RenderedZone> zones) {
         return zones.stream()
-                .flatMap(each -> each.records().stream())
+                .flatMap(each -> each.zone().records().stream())
                 .filter(set -> set.type().equals("A"))
                 .flatMap(set -> set.values().stream().map(value -> set.name() + ' ' + value))
                 .toList();
@@ -343,7 +343,7 @@ final class Route53Test {
                 .isEmpty();
         assertThat(renderer(OTHER_ACCOUNT).privateZones(associated)).isEmpty();
         assertThat(renderer(TestNode.ACCOUNT).published("192.0.2.53"))
-                .extracting(Zone::name)
+                .extracting(each -> each.zone().name())
                 .containsExactly("example.com.");
     }
 

@@ -98,7 +98,7 @@ class CloudMapTest {
         var zone = Route53State.ZONES.find(
                 state, namespace(namespace).properties().dnsProperties().hostedZoneId());
         return new NamespaceRecords()
-                .records(state, zone).stream()
+                .records(state, zone).values().stream()
                         .map(set -> "%s %d %s %s %s"
                                 .formatted(set.name(), set.ttl(), set.type(), set.values(), set.routing()))
                         .toList();

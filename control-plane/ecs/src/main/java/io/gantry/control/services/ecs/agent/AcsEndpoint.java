@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,15 +65,24 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     private void opened(Connected connected, ServerWebSocket socket) {
         Context context = vertx.getOrCreateContext();
-        boolean own = String.valueOf(socket.query()).contains("agentHash=gantry");
-        Channel channel = channels.open(connected, new Socket(socket, context, own ? nodes : List::of));
+        String query = String.valueOf(socket.query());
+        boolean own = query.contains("agentHash=gantry");
+        boolean patches = query.contains(AcsMessage.GantryNetworkPatchMessage.PARAMETER + "=1");
+        Channel channel = channels.open(
+                connected, new Socket(socket, context, own ? nodes : List::of, patches, new AtomicLong()));
         AgentSockets.listen(socket, channel::received);
         socket.drainHandler(drained -> channel.drained());
         socket.closeHandler(closed -> channel.closed());
     }
 
     /** Vert.x takes frames from any thread, but orders only those of the socket's own. */
-    private record Socket(ServerWebSocket socket, Context context, Supplier<List<String>> nodes) implements Outbound {
+    private record Socket(
+            ServerWebSocket socket,
+            Context context,
+            Supplier<List<String>> nodes,
+            boolean acceptsNetworkPatches,
+            AtomicLong queued)
+            implements Outbound {
 
         @Override
         public void send(AcsMessage message) {
@@ -83,11 +93,18 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
                             new AcsMessage.HeartbeatMessage(beat.messageId(), beat.healthy(), nodes.get());
                         default -> message;
                     });
+            int length = frame.length();
+            queued.addAndGet(length);
             context.runOnContext(go -> {
                 if (!socket.isClosed()) {
-                    var _ = socket.writeTextMessage(frame);
+                    var _ = socket.writeTextMessage(frame).onComplete(_ -> queued.addAndGet(-length));
                 }
             });
+        }
+
+        @Override
+        public long queuedBytes() {
+            return queued.get();
         }
 
         @Override

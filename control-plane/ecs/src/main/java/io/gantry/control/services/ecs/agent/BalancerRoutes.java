@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -23,10 +24,8 @@ final class BalancerRoutes {
                 .anyMatch(placement -> !available(before, placement).equals(available(after, placement)));
     }
 
-    /**
-     * A VPC with its own balancers, and with the internal ones of other VPCs as unreachable, unless they are its peers.
-     */
-    static VpcNetwork addTo(State root, VpcNetwork vpc) {
+    /** A VPC's own balancers, and the internal ones of other VPCs as unreachable, unless they are its peers. */
+    static List<VpcNetwork.Balancer> of(State root, VpcNetwork vpc) {
         var routes = new ArrayList<VpcNetwork.Balancer>();
         for (Placement placement : BalancerNodes.placements(root).toList()) {
             var row = ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn());
@@ -44,7 +43,7 @@ final class BalancerRoutes {
                         own && balancer.securityGroups().isEmpty()));
             }
         }
-        return vpc.withBalancers(routes);
+        return KeyedList.of(routes, VpcNetwork.Balancer::address);
     }
 
     /** The ids of the balancer nodes that serve on a connected worker; if there is none, of all that stay. */

@@ -1,195 +1,106 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.common.acs.AcsMessage;
-import io.gantry.common.check.Check;
-import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
+import io.gantry.common.acs.AcsMessage.GantryNetworkPatchMessage;
+import io.gantry.common.dns.Zone;
 import io.gantry.common.model.VpcNetwork;
-import io.gantry.common.traffic.BalancerNode;
-import io.gantry.common.traffic.ServiceConnectNamespace;
+import io.gantry.common.patch.MergePatch;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.acm.CertificateKeys;
-import io.gantry.control.services.ec2.core.Ec2State;
-import io.gantry.control.services.ec2.core.TaskInterface;
-import io.gantry.control.services.ec2.core.TaskInterfaces;
-import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.elb.core.BalancerConfigs;
-import io.gantry.control.services.elb.core.BalancerNodes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Tells a worker the desired state of the VPCs that it has tasks in, of its balancers and of its zones, whenever that
- * changes.
+ * Sends a worker the changes of its desired networks: as patches, or as whole messages if it is of an older release.
  */
 final class NetworkUpdates {
-    private static final Logger log = LoggerFactory.getLogger(NetworkUpdates.class);
+    /** A state with so many more rows than the worker has is one of the {@link LargeTransfers}. */
+    private static final int MAX_PROMPT_ROWS = 500;
 
-    private Map<String, String> undecrypted = Map.of();
-    private final ZoneUpdates zones = new ZoneUpdates();
-    private DnsConfig sentDns = DnsConfig.NONE;
-    private List<ClusterState> seen = List.of();
-    private State seenRoot = State.EMPTY;
-    private @Nullable List<VpcNetwork> sent;
-    private List<BalancerNode> sentBalancerNodes = List.of();
-    private List<ServiceConnectNamespace> sentServiceConnect = List.of();
+    private final NetworkRenderer renderer;
+    private final Outbound agent;
+    private @Nullable GantryNetworkMessage sent;
+    private long digest;
+    private long number;
+    private long resetNumber;
+    private boolean lacksKeys;
+    private boolean digestDue;
 
-    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
-    private static boolean changedIn(State before, State after) {
-        return TaskInterfaces.changed(before, after)
-                || BalancerConfigs.changed(before, after)
-                || before.get(BalancerNodes.PLACEMENTS) != after.get(BalancerNodes.PLACEMENTS);
+    NetworkUpdates(NetworkRenderer renderer, Outbound agent) {
+        this.renderer = renderer;
+        this.agent = agent;
     }
 
-    /** Whether the network or the zones of any account and region differ between two root states. */
-    static boolean changed(State before, State after) {
-        return BalancerRoutes.changed(before, after)
-                || changed(
-                        before,
-                        after,
-                        (old, now) -> changedIn(old, now)
-                                || ZoneUpdates.changedIn(old, now)
-                                || ServiceConnectNamespaces.changed(old, now));
-    }
-
-    /** Whether any account and region differs between two root states, by a given comparison. */
-    static boolean changed(State before, State after, BiPredicate<State, State> differs) {
-        if (differs.test(before, after)) {
+    /**
+     * Brings a worker with awsvpc up to date.
+     *
+     * @return false, with nothing sent, if that takes a large transfer and none is allowed
+     */
+    boolean send(State root, WorkerStates states, Worker row, boolean allowLarge) {
+        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)) {
             return true;
-        } else if (after.regions().equals(before.regions())) {
+        }
+        NetworkRenderer.Rendered rendered = renderer.render(root, states, row);
+        GantryNetworkMessage desired = rendered.message();
+        lacksKeys = rendered.lacksKeys();
+        boolean large = !allowLarge && rows(desired) > MAX_PROMPT_ROWS;
+        if (!agent.acceptsNetworkPatches()) {
+            if (sent == null || !renderer.patch(sent, desired).pieces().isEmpty()) {
+                if (large) {
+                    return false;
+                }
+                agent.send(desired.withSequence(root.sequence()));
+            }
+        } else if (large && (sent == null || rows(desired) - rows(sent) > MAX_PROMPT_ROWS)) {
             return false;
+        } else {
+            sendPatch(renderer.patch(sent, desired), root.sequence());
         }
-        var changed = new AtomicBoolean();
-        after.regions().forEachChange(before.regions(), (region, now) -> {
-            State old = before.regions().get(region);
-            if (old == null || now == null || differs.test(old, now)) {
-                changed.set(true);
-            }
-        });
-        return changed.get();
+        sent = desired;
+        return true;
     }
 
-    /** The message to send; null if the worker is up to date or has no awsvpc. */
-    @Nullable AcsMessage next(State installation, WorkerStates states, Worker row, CertificateKeys keys) {
-        State root = states.own().state();
-        boolean balanced = root.get(BalancerNodes.PLACEMENTS).size()
-                        + seenRoot.get(BalancerNodes.PLACEMENTS).size()
-                > 0;
-        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
-                || (isUnchanged(states.all())
-                        && !lacksKeys()
-                        && !zones.isStale(installation)
-                        && !(balanced && changed(seenRoot, root)))) {
-            return null;
+    private void sendPatch(MergePatch patch, long sequence) {
+        List<String> pieces = patch.pieces().isEmpty() && digestDue ? List.of("{}") : patch.pieces();
+        digestDue = false;
+        if (sent == null) {
+            digest = 0;
+            resetNumber = number + 1;
         }
-        seenRoot = root;
-        seen = states.all();
-        var networks = new ArrayList<VpcNetwork>();
-        var taskVpcs = new ArrayList<ZoneUpdates.TaskVpc>();
-        for (ClusterState state : seen) {
-            state.aliveOn(row.id())
-                    .flatMap(task -> Stream.ofNullable(
-                            TaskInterfaces.of(state.state(), task.id().toString())))
-                    .map(TaskInterface::vpcId)
-                    .distinct()
-                    .sorted()
-                    .map(vpc -> TaskInterfaces.network(state.state(), vpc))
-                    .map(vpc -> TunnelKeys.addTo(installation, state.state(), vpc))
-                    .forEach(vpc -> {
-                        networks.add(vpc.withForeign(isForeign(state.state(), root)));
-                        taskVpcs.add(new ZoneUpdates.TaskVpc(
-                                Check.present(state.realm(), "realm").home(), vpc.id(), vpc.vni()));
-                    });
+        digest += patch.digestChange();
+        for (int i = 0; i < pieces.size(); i++) {
+            number++;
+            agent.send(new GantryNetworkPatchMessage(
+                    number, number == resetNumber, pieces.get(i), i == pieces.size() - 1 ? digest : null, sequence));
         }
-        DnsConfig dns = zones.render(
-                installation, row, Check.present(root.realm(), "realm").account(), taskVpcs);
-        BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
-        recordUndecrypted(balancers);
-        for (VpcNetwork vpc : balancers.vpcs()) {
-            if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
-                networks.add(vpc);
-            }
-        }
-        if (networks.stream().anyMatch(vpc -> !vpc.peerings().isEmpty())) {
-            installation.everywhere().forEach(region -> addPeers(installation, region, root, networks));
-        }
-        networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
-        var serviceConnect = new ArrayList<ServiceConnectNamespace>();
-        for (ClusterState state : seen) {
-            serviceConnect.addAll(ServiceConnectNamespaces.of(state, row.id(), isForeign(state.state(), root)));
-        }
-        if (networks.equals(sent)
-                && serviceConnect.equals(sentServiceConnect)
-                && dns.equals(sentDns)
-                && balancers.balancerNodes().equals(sentBalancerNodes)) {
-            return null;
-        }
-        sent = networks;
-        sentDns = dns;
-        sentServiceConnect = serviceConnect;
-        sentBalancerNodes = balancers.balancerNodes();
-        return new AcsMessage.GantryNetworkMessage(networks, sentBalancerNodes, dns, serviceConnect, root.sequence());
     }
 
-    /** Adds the peers of those networks that are in a region. */
-    private static void addPeers(State installation, State region, State own, List<VpcNetwork> networks) {
-        Set<String> present = networks.stream().map(VpcNetwork::id).collect(Collectors.toSet());
-        networks.addAll(networks.stream()
-                .flatMap(vpc -> vpc.peerings().stream())
-                .map(VpcNetwork.Peering::vpcId)
-                .distinct()
-                .filter(id -> !present.contains(id) && Ec2State.VPCS.find(region, id) != null)
-                .map(id -> TunnelKeys.addTo(installation, region, TaskInterfaces.network(region, id))
-                        .withForeign(isForeign(region, own)))
-                .toList());
+    /** An estimate: a namespace of Service Connect may have all interfaces as servers. */
+    private static long rows(GantryNetworkMessage message) {
+        long rows = 0;
+        for (VpcNetwork vpc : message.vpcs()) {
+            rows += vpc.interfaces().size() * (1L + message.serviceConnect().size());
+        }
+        for (Zone zone : message.dns().zones()) {
+            rows += zone.records().size();
+        }
+        return rows;
     }
 
-    /** Whether a region is of another account than the worker's own. */
-    static boolean isForeign(State region, State own) {
-        return !Check.present(region.realm(), "realm")
-                .home()
-                .account()
-                .equals(Check.present(own.realm(), "realm").home().account());
+    /** Makes the next call send the whole state, unless one was sent after the message that the worker rejected. */
+    void reset(long rejectedNumber) {
+        if (rejectedNumber >= resetNumber) {
+            sent = null;
+        }
     }
 
-    /** Makes the next call render the state, although no interface has changed. */
-    void invalidate() {
-        seen = List.of();
+    /** Makes the next call send the digest even if nothing has changed. */
+    void confirmDigest() {
+        digestDue = true;
     }
 
     /** Whether certificates wait for an encryption key, whose arrival changes no state. */
     boolean lacksKeys() {
-        return !undecrypted.isEmpty();
-    }
-
-    private boolean isUnchanged(List<ClusterState> states) {
-        return states.size() == seen.size()
-                && IntStream.range(0, states.size())
-                        .noneMatch(i ->
-                                tasksChanged(seen.get(i).state(), states.get(i).state()));
-    }
-
-    private static boolean tasksChanged(State before, State after) {
-        return TaskInterfaces.changed(before, after) || ServiceConnectNamespaces.changed(before, after);
-    }
-
-    private void recordUndecrypted(BalancerAssignments balancers) {
-        if (!balancers.undecrypted().isEmpty() && !balancers.undecrypted().equals(undecrypted)) {
-            log.atWarn()
-                    .addKeyValue("certificates", balancers.undecrypted())
-                    .log("cannot decrypt private keys, retrying");
-        }
-        undecrypted = balancers.undecrypted();
+        return lacksKeys;
     }
 }

@@ -10,6 +10,16 @@ public interface Outbound {
     /** Whether the socket's write queue has room; if not, the session reconciles again when it drains. */
     boolean writable();
 
+    /** How much of what was sent has not left the node yet. */
+    default long queuedBytes() {
+        return 0;
+    }
+
+    /** Whether the agent understands {@link AcsMessage.GantryNetworkPatchMessage}. */
+    default boolean acceptsNetworkPatches() {
+        return false;
+    }
+
     /** Drops the connection; the agent comes back by itself. */
     void close(String reason);
 }

@@ -8,6 +8,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ecs.agent.payload.Payloads;
 import io.gantry.control.services.ecs.agent.payload.RoleValidator;
@@ -17,14 +18,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dependencies that a node's sessions of one account and region share.
  *
  * @param root has the whole installation
+ * @param region null for home
  */
 record SessionContext(
         Replica root,
+        @Nullable AccountRegion region,
         Replica replica,
         CommandLog commands,
         Clock clock,
@@ -32,7 +36,8 @@ record SessionContext(
         String node,
         RoleValidator roles,
         VolumeRights volumeRights,
-        CertificateKeys certificates,
+        NetworkRenderer networks,
+        LargeTransfers transfers,
         Map<InstallationIdentity, Payloads> payloads,
         CommandLog rootCommands,
         List<VolumeWork> volumeWork) {
@@ -47,6 +52,7 @@ record SessionContext(
             CertificateKeys certificates) {
         this(
                 replica,
+                null,
                 replica,
                 commands,
                 clock,
@@ -54,7 +60,8 @@ record SessionContext(
                 node,
                 new RoleValidator(replica, strictRoles),
                 new VolumeRights(replica, clock, strictRoles),
-                certificates,
+                new NetworkRenderer(certificates),
+                new LargeTransfers(timers),
                 new HashMap<>(),
                 commands,
                 new CopyOnWriteArrayList<>());
@@ -65,6 +72,7 @@ record SessionContext(
                 ? this
                 : new SessionContext(
                         root,
+                        namespace,
                         replica.in(namespace),
                         commands.within(namespace),
                         clock,
@@ -72,10 +80,16 @@ record SessionContext(
                         node,
                         roles,
                         volumeRights,
-                        certificates,
+                        networks,
+                        transfers,
                         payloads,
                         rootCommands,
                         volumeWork);
+    }
+
+    /** The sessions' account and region in a root state. */
+    State select(State installation) {
+        return region == null ? installation : installation.in(region);
     }
 
     /** The renderer for the tasks of a state. It is cached, as consecutive tasks mostly share a definition. */

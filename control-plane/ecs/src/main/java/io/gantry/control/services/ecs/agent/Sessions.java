@@ -50,7 +50,7 @@ public final class Sessions implements Replica.Listener {
     private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean allChanged = new AtomicBoolean();
-    private final AtomicBoolean keysChanged = new AtomicBoolean();
+
     private volatile State lastApplied = State.EMPTY;
     private volatile int connections;
 
@@ -77,6 +77,13 @@ public final class Sessions implements Replica.Listener {
     public void start() {
         context.replica().addListener(this);
         context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
+        context.timers().after(WorkerSession.RESYNC_INTERVAL, this::resetNetworks);
+    }
+
+    /** Frees what no session needs any more, and lets each session's resync start from the state alone. */
+    private void resetNetworks() {
+        context.timers().after(WorkerSession.RESYNC_INTERVAL, this::resetNetworks);
+        context.networks().reset();
     }
 
     /** Adds a service that assigns volumes or jobs to workers; call before agents connect. */
@@ -97,11 +104,7 @@ public final class Sessions implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         note(changes);
-        if (TunnelKeys.changed(lastApplied, state)) {
-            keysChanged.set(true);
-            schedule();
-        }
-        if (NetworkUpdates.changed(lastApplied, state)
+        if (NetworkRenderer.changed(lastApplied, state)
                 || FileSystemDeletionUpdates.changed(lastApplied, state)
                 || VolumeUpdates.changed(context.volumeWork(), lastApplied, state)
                 || !Objects.equals(lastApplied.realm(), state.realm())) {
@@ -129,7 +132,7 @@ public final class Sessions implements Replica.Listener {
 
     @Override
     public void restored(State state) {
-        context.timers().run(() -> sessions.values().forEach(WorkerSession::invalidateNetworks));
+        context.timers().run(context.networks()::reset);
         context.timers().run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::reconcileAll));
     }
 
@@ -141,19 +144,17 @@ public final class Sessions implements Replica.Listener {
 
     private void reconcileDirty() {
         scheduled.set(false);
-        if (keysChanged.getAndSet(false)) {
-            sessions.values().forEach(WorkerSession::invalidateNetworks);
-            allChanged.set(true);
-        }
         if (allChanged.getAndSet(false)) {
             due.addAll(sessions.values());
         }
         for (DirtyKeys change = dirtyKeys.poll(); change != null; change = dirtyKeys.poll()) {
             markDue(change);
         }
+        // One state for all, so that they share the work. It is read last, so it has the changes above.
+        State root = context.root().state();
         try {
             for (int i = 0; i < MAX_SESSIONS_PER_STEP && !due.isEmpty(); i++) {
-                due.removeFirst().reconcile();
+                due.removeFirst().reconcile(root);
             }
         } finally {
             if (!due.isEmpty()) {
@@ -230,6 +231,7 @@ public final class Sessions implements Replica.Listener {
 
     private void publishHeartbeats() {
         context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
+        context.networks().forgetPatches();
         if (!sessions.isEmpty()) {
             publishHeartbeats(sessions.values());
             images.update(

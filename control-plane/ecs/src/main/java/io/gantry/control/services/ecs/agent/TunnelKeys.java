@@ -1,19 +1,16 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerNodes;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
+import io.gantry.control.services.elb.core.Placement;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +25,7 @@ final class TunnelKeys {
     static boolean changed(State before, State after) {
         Boolean enabled = after.policy().trafficEncryption();
         return !Objects.equals(before.policy().trafficEncryption(), enabled)
-                || (enabled != null && NetworkUpdates.changed(before, after, TunnelKeys::changedIn));
+                || (enabled != null && RegionChange.any(before, after, TunnelKeys::changedIn));
     }
 
     private static boolean changedIn(State before, State after) {
@@ -62,33 +59,45 @@ final class TunnelKeys {
         if (enabled == null) {
             return vpc;
         }
-        Map<String, WorkerId> balancerNodes = new HashMap<>();
-        BalancerNodes.placements(root)
-                .flatMap(placement -> placement.nodes().stream())
-                .forEach(balancerNode -> balancerNodes.put(balancerNode.id(), balancerNode.worker()));
-        ClusterState own = ClusterState.of(state);
-        ClusterState home = ClusterState.of(root);
-        var interfaces = new ArrayList<Interface>();
-        var keys = new TreeMap<String, String>();
+        VpcNetwork result = vpc.withEncryption(
+                vpc.interfaces(),
+                new VpcNetwork.Encryption(enabled, KeyedList.<String>empty().asMap()));
         for (Interface eni : vpc.interfaces()) {
-            WorkerId id = balancerNodes.containsKey(eni.task()) ? balancerNodes.get(eni.task()) : host(own, eni);
-            Worker worker = id == null ? null : own.workers().get(id);
-            if (id != null && worker == null) {
-                worker = home.workers().get(id);
-            }
-            String key = hasAccess(worker) ? key(worker) : null;
-            if (key != null) {
-                keys.put(eni.id(), key);
-            }
-            interfaces.add(hasAccess(worker) ? eni : withoutTunnel(eni));
+            result = update(root, state, result, eni.id());
         }
-        return vpc.withEncryption(interfaces, new VpcNetwork.Encryption(enabled, keys));
+        return result;
     }
 
-    private static @Nullable WorkerId host(ClusterState state, Interface eni) {
-        TaskId id = TaskId.find(eni.task());
-        Task task = id == null ? null : state.tasks().get(id);
-        return task == null ? null : task.worker();
+    /** The same for one interface that was added to, or removed from, a result of {@link #addTo}. */
+    static VpcNetwork update(State root, State state, VpcNetwork vpc, String interfaceId) {
+        VpcNetwork.Encryption encryption = vpc.encryption();
+        if (encryption == null) {
+            return vpc;
+        }
+        KeyedList<Interface> interfaces = KeyedList.from(vpc.interfaces());
+        Interface eni = interfaces.find(interfaceId);
+        Worker worker = eni == null ? null : host(root, ClusterState.of(state), eni);
+        KeyedList<String> keys =
+                KeyedList.of(encryption.keys()).with(interfaceId, hasAccess(worker) ? key(worker) : null);
+        return vpc.withEncryption(
+                eni == null || hasAccess(worker) ? interfaces : interfaces.with(interfaceId, withoutTunnel(eni)),
+                new VpcNetwork.Encryption(encryption.enabled(), keys.asMap()));
+    }
+
+    private static @Nullable Worker host(State root, ClusterState own, Interface eni) {
+        Task task = TaskCache.ownerOf(own, eni.task());
+        WorkerId id = task != null
+                ? task.worker()
+                : BalancerNodes.placements(root)
+                        .flatMap(placement -> placement.nodes().stream())
+                        .filter(balancerNode -> balancerNode.id().equals(eni.task()))
+                        .map(Placement.Node::worker)
+                        .findFirst()
+                        .orElse(null);
+        Worker worker = id == null ? null : own.workers().get(id);
+        return id == null || worker != null
+                ? worker
+                : ClusterState.of(root).workers().get(id);
     }
 
     private static Interface withoutTunnel(Interface eni) {

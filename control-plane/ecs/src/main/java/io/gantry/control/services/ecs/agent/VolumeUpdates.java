@@ -33,7 +33,7 @@ final class VolumeUpdates {
 
     /** Whether any service's assignments may differ between two root states. */
     static boolean changed(List<VolumeWork> sources, State before, State after) {
-        return NetworkUpdates.changed(before, after, (old, now) -> {
+        return RegionChange.any(before, after, (old, now) -> {
             for (VolumeWork source : sources) {
                 if (source.changed(old, now)) {
                     return true;

@@ -10,6 +10,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.state.RootKeys;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
@@ -44,7 +45,7 @@ public final class WorkerSession {
     private final Outbound agent;
     private final Consumer<WorkerSession> onClosed;
 
-    private final NetworkUpdates networks = new NetworkUpdates();
+    private final NetworkUpdates networks;
     private final FileSystemDeletionUpdates deletions = new FileSystemDeletionUpdates();
     private final TaskDelivery delivery;
     private final InventoryCheck inventory;
@@ -70,6 +71,7 @@ public final class WorkerSession {
         this.context = context;
         this.agent = agent;
         this.onClosed = onClosed;
+        this.networks = new NetworkUpdates(context.networks(), agent);
         this.balancers = new BalancerNodeReports(worker, context);
         this.volumes = new VolumeUpdates(worker, context);
         this.messages = new Messages(worker, session, context);
@@ -184,20 +186,34 @@ public final class WorkerSession {
     void reconcileAll() {
         delivery.markAllDirty();
         leases.markAllDirty();
+        networks.confirmDigest();
         reconcile();
-    }
-
-    /** The keys of its peers may have changed. */
-    void invalidateNetworks() {
-        networks.invalidate();
     }
 
     /** Sends the agent the pending changes to its networks, volumes and dirty tasks. */
     void reconcile() {
+        reconcile(context.root().state());
+    }
+
+    /** The same for a root state that has all changes of which the session was told. */
+    void reconcile(State root) {
+        reconcile(root, false);
+    }
+
+    /** The same when it is the session's turn among the {@link LargeTransfers}. */
+    void reconcileLarge() {
+        reconcile(context.root().state(), true);
+    }
+
+    long queuedBytes() {
+        return agent.queuedBytes();
+    }
+
+    private void reconcile(State root, boolean allowLarge) {
         if (closed) {
             return;
         }
-        ClusterState state = ClusterState.of(context.replica().state());
+        ClusterState state = ClusterState.of(context.select(root));
         Worker row = state.workers().get(worker);
         if (row == null || row.session() > session || row.status() == Worker.Status.INACTIVE) {
             close("the session is superseded");
@@ -213,20 +229,21 @@ public final class WorkerSession {
             close("the cluster has ended the session");
             return;
         }
-        if (!applied || !agent.writable()) {
+        if (!applied || !agent.writable() || context.transfers().contains(this)) {
             return;
         }
         WorkerStates states = WorkerStates.of(state.state(), worker);
         // Before the payloads, so that a task's rules are in place when it starts.
-        AcsMessage network = networks.next(context.root().state(), states, row, context.certificates());
-        if (network != null) {
-            agent.send(network);
+        if (!networks.send(root, states, row, allowLarge)) {
+            context.transfers().add(this);
+            return;
         }
+
         AcsMessage storage = volumes.next(row);
         if (storage != null) {
             agent.send(storage);
         }
-        deletions.next(context.root().state(), state, row).forEach(agent::send);
+        deletions.next(root, state, row).forEach(agent::send);
         delivery.deliver(state, states);
     }
 
@@ -270,6 +287,10 @@ public final class WorkerSession {
             case GantryInventoryMessage report -> inventory.reconcile(report);
             case AcsMessage.GantryBalancerMessage status -> balancers.received(status);
             case AcsMessage.GantryBalancerPatchMessage patch -> balancers.received(patch);
+            case AcsMessage.GantryNetworkResetRequest(long rejected) -> {
+                networks.reset(rejected);
+                reconcile();
+            }
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
             case GantryHeartbeatMessage(long number) -> renew(number);
             case AcsMessage.GantryTaskLeasesAck(var held) -> leases.confirmed(held);

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsJson;
-import io.gantry.common.dns.Zone;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,7 +19,7 @@ final class ZoneBudget {
     static final long MAX_BYTES = 8 << 20;
 
     /** A zone in one name server, which has its own copy. */
-    record Use(String account, Zone zone) {}
+    record Use(String account, String key, long bytes) {}
 
     private record Cost(Use use, long bytes) {}
 
@@ -32,7 +31,7 @@ final class ZoneBudget {
         uses.forEach(use -> copies.merge(use, 1L, Long::sum));
         Map<String, List<Cost>> accounts = new TreeMap<>();
         copies.forEach((use, count) -> accounts.computeIfAbsent(use.account(), _ -> new ArrayList<>())
-                .add(new Cost(use, count * bytes(use.zone()))));
+                .add(new Cost(use, count * use.bytes())));
         var smallestFirst = new ArrayList<>(accounts.values());
         smallestFirst.sort(Comparator.comparingLong(
                 costs -> costs.stream().mapToLong(Cost::bytes).sum()));
@@ -54,7 +53,8 @@ final class ZoneBudget {
         return exceeding;
     }
 
-    private static long bytes(Zone zone) {
-        return AcsJson.mapper().writeValueAsBytes(zone).length;
+    /** The size of a zone or a record set in a message. */
+    static long bytes(Record value) {
+        return AcsJson.mapper().writeValueAsBytes(value).length + 1;
     }
 }

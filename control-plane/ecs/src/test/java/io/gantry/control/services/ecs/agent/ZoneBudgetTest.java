@@ -12,7 +12,10 @@ class ZoneBudgetTest {
     private static final long BUDGET = 100_000;
 
     private static Use zone(String account, String name, String text) {
-        return new Use(account, new Zone(name, List.of(RecordSet.simple(name, "TXT", 60, List.of(text)))));
+        return new Use(
+                account,
+                name,
+                ZoneBudget.bytes(new Zone(name, List.of(RecordSet.simple(name, "TXT", 60, List.of(text))))));
     }
 
     private static Use zone(String account, String name, int kilobytes) {

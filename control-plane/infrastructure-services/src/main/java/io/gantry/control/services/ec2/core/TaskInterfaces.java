@@ -7,7 +7,6 @@ import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FairShare;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 
-/** Gives tasks their network interfaces, and tells workers the desired state of their VPCs. */
+/** Gives tasks their network interfaces. */
 public final class TaskInterfaces {
     /**
      * The {@code awsvpcConfiguration} of a task.
@@ -202,15 +201,5 @@ public final class TaskInterfaces {
     public static @Nullable TaskInterface of(View view, String taskId) {
         Resource<TaskInterface> row = INTERFACES.find(view, TaskInterface.idOf(taskId));
         return row == null || !row.model().owner().equals(taskId) ? null : row.model();
-    }
-
-    /** The desired state of a VPC; it has no ranges if the VPC does not exist. */
-    public static VpcNetwork network(View view, String vpcId) {
-        return VpcNetworks.of(DefaultVpc.include(view), vpcId);
-    }
-
-    /** Whether {@link #network} may differ between two states of an account and region. */
-    public static boolean changed(View before, View after) {
-        return VpcNetworks.changed(before, after);
     }
 }

@@ -1,17 +1,19 @@
 package io.gantry.control.services.ec2.core;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.View;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 
 /** Derives the desired state of a VPC for workers. */
-final class VpcNetworks {
+public final class VpcNetworks {
     private static final List<ResourceType<?>> INPUTS = List.of(
-            Ec2State.INTERFACES,
             Ec2State.RULES,
             Ec2State.PEERINGS,
             Ec2State.VPCS,
@@ -21,37 +23,94 @@ final class VpcNetworks {
 
     private VpcNetworks() {}
 
-    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
-    static boolean changed(View before, View after) {
-        for (ResourceType<?> type : INPUTS) {
-            if (before.get(type.table()) != after.get(type.table())) {
-                return true;
-            }
-        }
-        return false;
+    /** Whether any VPC may differ between two states of an account and region. */
+    public static boolean changed(View before, View after) {
+        return after.differsFrom(before, Ec2State.INTERFACES.table()) || inputsChanged(before, after);
     }
 
-    static VpcNetwork of(View view, String vpcId) {
+    /** Whether more than the interfaces may differ, so that {@link #with} does not suffice. */
+    public static boolean configChanged(View before, View after) {
+        return inputsChanged(before, after) || after.differsFrom(before, Ec2State.SUBNETS.table());
+    }
+
+    /**
+     * Whether a VPC has got or lost its VXLAN identifier, which also affects its peers in other accounts and regions.
+     */
+    public static boolean identifiersChanged(View before, View after) {
+        return after.differsFrom(before, Vnis.TABLE);
+    }
+
+    private static boolean inputsChanged(View before, View after) {
+        return INPUTS.stream().anyMatch(type -> after.differsFrom(before, type.table()));
+    }
+
+    /** The interfaces that were added, changed or removed; a removed one as it was. */
+    public static List<TaskInterface> changedInterfaces(View before, View after) {
+        var old = before.get(Ec2State.INTERFACES.table());
+        var changed = new ArrayList<TaskInterface>();
+        after.get(Ec2State.INTERFACES.table())
+                .forEachChange(
+                        old, (id, row) -> changed.add((row == null ? Check.present(old.get(id), id) : row).model()));
+        return changed;
+    }
+
+    /** A result of {@link #of}, with one interface and its groups as they are in a later state. */
+    public static VpcNetwork with(View stored, VpcNetwork vpc, String interfaceId) {
+        View view = DefaultVpc.include(stored);
+        Resource<TaskInterface> row = Ec2State.INTERFACES.find(view, interfaceId);
+        VpcNetwork.Interface now =
+                row == null || !isOfTask(row.model()) || !row.model().vpcId().equals(vpc.id())
+                        ? null
+                        : interfaceOf(
+                                row.model(),
+                                Routing.exitOf(view, vpc.id(), row.model().subnetId()));
+        KeyedList<VpcNetwork.Interface> interfaces = KeyedList.from(vpc.interfaces());
+        KeyedList<VpcNetwork.Group> groups = KeyedList.from(vpc.groups());
+        VpcNetwork.Interface old = interfaces.find(interfaceId);
+        for (String id : old == null ? List.<String>of() : old.groups()) {
+            if (Ec2State.dependents(view, Ec2State.INTERFACES, Ec2State.GROUPS, id)
+                    .noneMatch(each -> isOfTask(each.model()))) {
+                groups = groups.without(id);
+            }
+        }
+        for (String id : now == null ? List.<String>of() : now.groups()) {
+            if (groups.find(id) == null) {
+                groups = groups.with(id, group(view, id));
+            }
+        }
+        return vpc.withInterfaces(interfaces.with(interfaceId, now), groups);
+    }
+
+    private static boolean isOfTask(TaskInterface row) {
+        return !row.ofNatGateway() && !row.ofMountTarget();
+    }
+
+    private static VpcNetwork.Group group(View view, String id) {
+        return new VpcNetwork.Group(id, rules(view, id, false), rules(view, id, true));
+    }
+
+    /** The desired state of a VPC; it has no ranges if the VPC does not exist. */
+    public static VpcNetwork of(View stored, String vpcId) {
+        View view = DefaultVpc.include(stored);
         var exits = new HashMap<String, Routing.Exit>();
         List<VpcNetwork.Interface> interfaces = Ec2State.inVpc(view, Ec2State.INTERFACES, vpcId)
                 .map(Resource::model)
-                .filter(row -> !row.ofNatGateway() && !row.ofMountTarget())
+                .filter(VpcNetworks::isOfTask)
                 .map(row -> interfaceOf(
                         row, exits.computeIfAbsent(row.subnetId(), subnet -> Routing.exitOf(view, vpcId, subnet))))
                 .toList();
         List<VpcNetwork.Group> groups = interfaces.stream()
                 .flatMap(row -> row.groups().stream())
                 .distinct()
-                .sorted()
-                .map(id -> new VpcNetwork.Group(id, rules(view, id, false), rules(view, id, true)))
+                .map(id -> group(view, id))
                 .toList();
         Resource<VpcConfig> vpc = Ec2State.VPCS.find(view, vpcId);
         return new VpcNetwork(
                         vpcId,
                         Vnis.of(view, vpcId),
                         vpc == null ? List.of() : vpc.model().cidrs(),
-                        interfaces,
-                        groups)
+                        KeyedList.of(interfaces, VpcNetwork.Interface::id),
+                        KeyedList.of(groups, VpcNetwork.Group::id))
                 .withPeerings(Routing.peerings(view, vpcId));
     }
 

@@ -1,6 +1,7 @@
 package io.gantry.control.services.elb.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.AccessLogs;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
@@ -16,6 +17,7 @@ import io.gantry.control.services.logs.core.Deliveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
@@ -30,7 +32,6 @@ public final class BalancerConfigs {
             ElbState.LISTENERS.table(),
             ElbState.RULES.table(),
             ElbState.GROUPS.table(),
-            Targets.TABLE,
             RequestHolds.TABLE,
             Deliveries.SOURCES.table(),
             Deliveries.DESTINATIONS.table(),
@@ -40,9 +41,50 @@ public final class BalancerConfigs {
     private BalancerConfigs() {}
 
     /** Whether the configuration of any balancer may differ between two states. */
-    @SuppressWarnings("ReferenceEquality") // A table that was not written is the same object.
     public static boolean changed(View before, View after) {
-        return SOURCES.stream().anyMatch(table -> before.get(table) != after.get(table));
+        return after.differsFrom(before, Targets.TABLE) || configChanged(before, after);
+    }
+
+    /** Whether more than the targets may differ, so that {@link #with} does not suffice. */
+    public static boolean configChanged(View before, View after) {
+        return SOURCES.stream().anyMatch(table -> after.differsFrom(before, table));
+    }
+
+    /** The targets that were added, changed or removed; a removed one as it was. */
+    public static List<TargetRow> changedTargets(View before, View after) {
+        var old = before.get(Targets.TABLE);
+        var changed = new ArrayList<TargetRow>();
+        after.get(Targets.TABLE)
+                .forEachChange(old, (key, row) -> changed.add(row == null ? Check.present(old.get(key), key) : row));
+        return changed;
+    }
+
+    /** A result of {@link #render}, with one target as it is in a later state. */
+    public static BalancerConfig with(View view, BalancerConfig config, TargetRow changed) {
+        KeyedList<TargetGroupConfig> groups = KeyedList.from(config.targetGroups());
+        TargetGroupConfig group = groups.find(changed.groupArn());
+        if (group == null) {
+            return config;
+        }
+        TargetRow now = view.get(Targets.TABLE, changed.key());
+        var updated = new TargetGroupConfig(
+                group.arn(),
+                group.protocol(),
+                group.protocolVersion(),
+                group.attributes(),
+                group.healthCheck(),
+                KeyedList.from(group.targets()).with(keyInGroup(changed), now == null ? null : target(now)));
+        return new BalancerConfig(
+                config.arn(),
+                config.type(),
+                config.vpcId(),
+                config.attributes(),
+                config.listeners(),
+                groups.with(group.arn(), updated));
+    }
+
+    private static String keyInGroup(TargetRow target) {
+        return target.id() + ' ' + target.port();
     }
 
     /**
@@ -65,18 +107,19 @@ public final class BalancerConfigs {
                         Attributes.withDefaults(Attributes.of(row.balancer()), row.attributes()),
                         S3AccessLogs.logGroups(view, balancerArn)),
                 listeners,
-                listeners.stream()
-                        .flatMap(listener -> listener.rules().stream())
-                        .flatMap(rule -> Stream.ofNullable(rule.forward()))
-                        .flatMap(forward -> forward.groups().stream())
-                        .map(ListenerRule.Weighted::targetGroupArn)
-                        .distinct()
-                        .sorted()
-                        .map(arn -> group(
-                                view,
-                                Check.present(ElbState.GROUPS.find(view, arn), arn)
-                                        .model()))
-                        .toList());
+                KeyedList.of(
+                        listeners.stream()
+                                .flatMap(listener -> listener.rules().stream())
+                                .flatMap(rule -> Stream.ofNullable(rule.forward()))
+                                .flatMap(forward -> forward.groups().stream())
+                                .map(ListenerRule.Weighted::targetGroupArn)
+                                .distinct()
+                                .map(arn -> group(
+                                        view,
+                                        Check.present(ElbState.GROUPS.find(view, arn), arn)
+                                                .model()))
+                                .toList(),
+                        TargetGroupConfig::arn));
     }
 
     private static BalancerConfig.Listener listener(
@@ -109,9 +152,8 @@ public final class BalancerConfigs {
                 RequestHolds.addTo(
                         view, group.targetGroupArn(), Attributes.withDefaults(Attributes.of(group), row.attributes())),
                 healthCheck(group),
-                Targets.ofGroup(view, group.targetGroupArn())
-                        .map(BalancerConfigs::target)
-                        .toList());
+                KeyedList.of(Targets.ofGroup(view, group.targetGroupArn())
+                        .collect(Collectors.toMap(BalancerConfigs::keyInGroup, BalancerConfigs::target))));
     }
 
     private static TargetGroupConfig.Target target(TargetRow target) {

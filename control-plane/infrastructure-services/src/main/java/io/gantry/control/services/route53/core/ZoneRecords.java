@@ -31,7 +31,7 @@ public record ZoneRecords(State state, Resource<ZoneRow> zone) {
     /** The sets that other services supply. */
     List<RecordSet> supplied(List<RecordSource> sources) {
         return sources.stream()
-                .flatMap(source -> source.records(state, zone).stream())
+                .flatMap(source -> source.records(state, zone).values().stream())
                 .toList();
     }
 

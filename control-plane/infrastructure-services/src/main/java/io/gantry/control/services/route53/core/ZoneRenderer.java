@@ -4,11 +4,14 @@ import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Table;
 import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.elb.core.ElbState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 /** Renders the zones of one account for name servers. Of zones with one name, the oldest counts. */
 public final class ZoneRenderer {
     private static final long BALANCER_TTL = 60;
+    private static final List<Table<?, ?>> INPUTS =
+            List.of(Route53State.ZONES.table(), ServiceName.TYPE.table(), Records.TABLE, ElbState.BALANCERS.table());
+
+    /** A zone without its supplied records. */
+    private record Draft(@Nullable ZoneRecords hosted, List<RecordSet> sets) {}
 
     private final State root;
     private final String account;
@@ -37,16 +45,17 @@ public final class ZoneRenderer {
     }
 
     /** Whether the zones that one account and region contributes to may have changed. */
-    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     public static boolean changed(State before, State after, List<RecordSource> sources) {
-        return before.get(Route53State.ZONES.table()) != after.get(Route53State.ZONES.table())
-                || before.get(ServiceName.TYPE.table()) != after.get(ServiceName.TYPE.table())
-                || before.get(Records.TABLE) != after.get(Records.TABLE)
-                || before.get(ElbState.BALANCERS.table()) != after.get(ElbState.BALANCERS.table())
+        return configChanged(before, after)
                 || (after.get(Route53State.ZONES.table()).size() > 0
                         && sources.stream()
                                 .flatMap(source -> source.inputs().stream())
-                                .anyMatch(table -> before.get(table) != after.get(table)));
+                                .anyMatch(table -> after.differsFrom(before, table)));
+    }
+
+    /** Whether more than the supplied records may differ, so that {@link RenderedZone#after} does not suffice. */
+    public static boolean configChanged(State before, State after) {
+        return INPUTS.stream().anyMatch(table -> after.differsFrom(before, table));
     }
 
     /** The address of the balancer that an alias or CNAME names; null if there is none. */
@@ -54,27 +63,27 @@ public final class ZoneRenderer {
         return balancers.get(DnsNames.normalize(name).replaceFirst("^dualstack\\.", ""));
     }
 
-    public List<Zone> privateZones(ZoneRow.Vpc vpc) {
-        Map<String, List<RecordSet>> rendered = render(zone -> zone.vpcs().contains(vpc));
+    public List<RenderedZone> privateZones(ZoneRow.Vpc vpc) {
+        Map<String, Draft> rendered = render(zone -> zone.vpcs().contains(vpc));
         addServiceNames(rendered, root.in(new AccountRegion(vpc.region(), account)), vpc.id());
         return toZones(rendered);
     }
 
     /** The public zones, and the names of the account's balancers. */
-    public List<Zone> publicZones() {
+    public List<RenderedZone> publicZones() {
         return toZones(withBalancers(balancers));
     }
 
     /** The zones of an authoritative listener. The home account's has all balancers. */
-    public List<Zone> published(String listenerAddress) {
+    public List<RenderedZone> published(String listenerAddress) {
         boolean home = Check.present(root.realm(), "realm").account().equals(account);
-        Map<String, List<RecordSet>> rendered =
-                withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
+        Map<String, Draft> rendered = withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
         root.everywhere()
                 .filter(region ->
                         home || Check.present(region.realm(), "realm").account().equals(account))
                 .forEach(region -> addServiceNames(rendered, region, null));
-        rendered.forEach((name, sets) -> {
+        rendered.forEach((name, draft) -> {
+            List<RecordSet> sets = draft.sets();
             for (String server : Records.nameServers(name)) {
                 if (sets.stream().noneMatch(set -> set.name().equals(server))) {
                     sets.add(RecordSet.simple(server, "A", BALANCER_TTL, List.of(listenerAddress)));
@@ -84,8 +93,8 @@ public final class ZoneRenderer {
         return toZones(rendered);
     }
 
-    private Map<String, List<RecordSet>> withBalancers(SortedMap<String, String> addresses) {
-        Map<String, List<RecordSet>> rendered = render(zone -> !zone.isPrivate());
+    private Map<String, Draft> withBalancers(SortedMap<String, String> addresses) {
+        Map<String, Draft> rendered = render(zone -> !zone.isPrivate());
         addresses.forEach((name, address) -> {
             if (!BalancerNames.isAddress(name)) {
                 add(rendered, RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
@@ -94,7 +103,7 @@ public final class ZoneRenderer {
         return rendered;
     }
 
-    private void addServiceNames(Map<String, List<RecordSet>> rendered, State region, @Nullable String vpcId) {
+    private void addServiceNames(Map<String, Draft> rendered, State region, @Nullable String vpcId) {
         ServiceName.TYPE
                 .list(region, "")
                 .flatMap(row -> row.model().records(vpcId))
@@ -102,21 +111,20 @@ public final class ZoneRenderer {
     }
 
     /** Adds a record to the zone of its parent domain, which is created if there is none. */
-    private void add(Map<String, List<RecordSet>> rendered, RecordSet set) {
+    private void add(Map<String, Draft> rendered, RecordSet set) {
         rendered.computeIfAbsent(
                         set.name().substring(set.name().indexOf('.') + 1),
-                        domain -> sets(Records.defaults("", domain).stream()))
+                        domain -> new Draft(null, sets(Records.defaults("", domain).stream())))
+                .sets()
                 .add(set);
     }
 
-    private Map<String, List<RecordSet>> render(Predicate<ZoneRow> selected) {
-        var rendered = new TreeMap<String, List<RecordSet>>();
+    private Map<String, Draft> render(Predicate<ZoneRow> selected) {
+        var rendered = new TreeMap<String, Draft>();
         for (ZoneRecords zone : zones) {
             if (selected.test(zone.model())
                     && !rendered.containsKey(zone.model().name())) {
-                List<RecordSet> sets = sets(zone.own());
-                sets.addAll(zone.supplied(sources));
-                rendered.put(zone.model().name(), sets);
+                rendered.put(zone.model().name(), new Draft(zone, sets(zone.own())));
             }
         }
         return rendered;
@@ -149,9 +157,28 @@ public final class ZoneRenderer {
         return new RecordSet(row.name(), type, ttl, values, row.routing(), row.weight(), null);
     }
 
-    private static List<Zone> toZones(Map<String, List<RecordSet>> rendered) {
+    private List<RenderedZone> toZones(Map<String, Draft> rendered) {
         return rendered.entrySet().stream()
-                .map(entry -> new Zone(entry.getKey(), entry.getValue()))
+                .map(entry -> toZone(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    private RenderedZone toZone(String name, Draft draft) {
+        var records = new TreeMap<String, RecordSet>();
+        var counts = new HashMap<String, Integer>();
+        for (RecordSet set : draft.sets()) {
+            // These keys sort before those of sources, because the first set of a name decides its routing.
+            String key = ' ' + set.name() + ' ' + set.type() + ' ';
+            records.put(key + counts.merge(key, 1, Integer::sum), set);
+        }
+        ZoneRecords hosted = draft.hosted();
+        if (hosted == null) {
+            return new RenderedZone(new Zone(name, KeyedList.of(records)), null, null);
+        }
+        sources.forEach(source -> records.putAll(source.records(hosted.state(), hosted.zone())));
+        return new RenderedZone(
+                new Zone(name, KeyedList.of(records)),
+                Check.present(hosted.state().realm(), "realm").home(),
+                hosted.zone());
     }
 }

@@ -3,6 +3,7 @@ package io.gantry.control.services.servicediscovery.core;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.control.kernel.resource.Resource;
@@ -12,8 +13,14 @@ import io.gantry.control.services.route53.core.RecordSource;
 import io.gantry.control.services.route53.core.ZoneRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.servicediscovery.model.DnsConfig;
 import software.amazon.awssdk.services.servicediscovery.model.DnsRecord;
@@ -30,34 +37,91 @@ public final class NamespaceRecords implements RecordSource {
     }
 
     @Override
-    public List<RecordSet> records(State state, Resource<ZoneRow> zone) {
+    public Map<String, RecordSet> records(State state, Resource<ZoneRow> zone) {
+        var records = new LinkedHashMap<String, RecordSet>();
         String arn = zone.model().namespaceArn();
-        if (arn == null) {
-            return List.of();
+        if (arn != null) {
+            CloudMapServices.ofNamespace(state, CloudMapIds.idOf(arn))
+                    .forEach(service -> records.putAll(records(
+                            state, zone.model(), service.id(), CloudMapInstances.ofService(state, service.id()))));
         }
-        var records = new ArrayList<RecordSet>();
-        CloudMapServices.ofNamespace(state, CloudMapIds.idOf(arn))
-                .map(row -> row.model().service())
-                .filter(service -> service.dnsConfig() != null)
-                .forEach(service -> {
-                    String domain = zone.model().name();
-                    String name = service.name().equals(".") ? domain : service.name() + '.' + domain;
-                    for (InstanceRow row : answered(state, service)) {
-                        service.dnsConfig()
-                                .dnsRecords()
-                                .forEach(record -> add(records, name, service.dnsConfig(), record, row.instance()));
-                    }
-                });
         return records;
     }
 
-    /** The healthy instances. Without any, Route 53 answers the unhealthy ones; tasks are exempt. */
-    private static List<InstanceRow> answered(State state, Service service) {
-        List<InstanceRow> all = CloudMapInstances.ofService(state, service.id()).toList();
-        boolean anyHealthy = all.stream().anyMatch(InstanceRow::healthy);
-        return all.stream()
+    @Override
+    public void forEachChange(
+            State before, State after, Resource<ZoneRow> zone, BiConsumer<String, @Nullable RecordSet> action) {
+        if (zone.model().namespaceArn() == null) {
+            return;
+        }
+        changedInstances(before, after).forEach((service, keys) -> {
+            boolean whole = !Objects.equals(service(before, service), service(after, service))
+                    || anyHealthy(before, service) != anyHealthy(after, service);
+            Function<State, Map<String, RecordSet>> render = state -> records(
+                    state,
+                    zone.model(),
+                    service,
+                    whole
+                            ? CloudMapInstances.ofService(state, service)
+                            : keys.stream()
+                                    .flatMap(key -> Stream.ofNullable(INSTANCES.find(state, key)))
+                                    .map(Resource::model));
+            Map<String, RecordSet> now = render.apply(after);
+            render.apply(before).keySet().stream()
+                    .filter(key -> !now.containsKey(key))
+                    .forEach(key -> action.accept(key, null));
+            now.forEach(action);
+        });
+    }
+
+    /** Their keys by service, including services that have only changed themselves. */
+    private static Map<String, List<String>> changedInstances(State before, State after) {
+        var changed = new HashMap<String, List<String>>();
+        after.get(SERVICES.table())
+                .forEachChange(before.get(SERVICES.table()), (id, _) -> changed.put(id, new ArrayList<>()));
+        after.get(INSTANCES.table()).forEachChange(before.get(INSTANCES.table()), (key, row) -> {
+            InstanceRow instance = (row == null ? Check.present(INSTANCES.find(before, key), key) : row).model();
+            changed.computeIfAbsent(instance.serviceId(), _ -> new ArrayList<>())
+                    .add(key);
+        });
+        return changed;
+    }
+
+    private static @Nullable Service service(State state, String id) {
+        var row = SERVICES.find(state, id);
+        return row == null ? null : row.model().service();
+    }
+
+    private static boolean anyHealthy(State state, String serviceId) {
+        return CloudMapInstances.ofService(state, serviceId).anyMatch(InstanceRow::healthy);
+    }
+
+    /** The records of the healthy instances. Without any, Route 53 answers the unhealthy ones; tasks are exempt. */
+    private static Map<String, RecordSet> records(
+            State state, ZoneRow zone, String serviceId, Stream<InstanceRow> instances) {
+        var records = new LinkedHashMap<String, RecordSet>();
+        Service service = service(state, serviceId);
+        String arn = zone.namespaceArn();
+        if (service == null
+                || service.dnsConfig() == null
+                || arn == null
+                || !CloudMapIds.idOf(arn).equals(service.namespaceId())) {
+            return records;
+        }
+        String name = service.name().equals(".") ? zone.name() : service.name() + '.' + zone.name();
+        boolean anyHealthy = anyHealthy(state, serviceId);
+        instances
                 .filter(row -> anyHealthy ? row.healthy() : row.taskId() == null)
-                .toList();
+                .forEach(row -> {
+                    var sets = new ArrayList<RecordSet>();
+                    service.dnsConfig()
+                            .dnsRecords()
+                            .forEach(record -> add(sets, name, service.dnsConfig(), record, row.instance()));
+                    for (int i = 0; i < sets.size(); i++) {
+                        records.put(serviceId + ' ' + row.instance().id() + ' ' + i, sets.get(i));
+                    }
+                });
+        return records;
     }
 
     private static void add(

@@ -70,8 +70,8 @@ class TaskInterfacesTest {
         assertThat(attach(tx, "b", other, true))
                 .extracting(TaskInterface::privateIp, TaskInterface::publicIp)
                 .containsExactly("10.0.0.4", "198.18.0.2");
-        assertThat(TaskInterfaces.network(tx, otherVpc).vni())
-                .isNotEqualTo(TaskInterfaces.network(tx, fixture.vpc).vni());
+        assertThat(VpcNetworks.of(tx, otherVpc).vni())
+                .isNotEqualTo(VpcNetworks.of(tx, fixture.vpc).vni());
     }
 
     @Test
@@ -97,7 +97,7 @@ class TaskInterfacesTest {
         assertThat(TaskInterfaces.zoneOf(tx, subnet)).isEqualTo("us-east-1b");
         TaskInterface attached = attach(tx, "task", subnet, true);
         assertThat(attached.mac()).matches("02(:[0-9a-f]{2}){5}");
-        assertThat(TaskInterfaces.network(tx, attached.vpcId()).interfaces())
+        assertThat(VpcNetworks.of(tx, attached.vpcId()).interfaces())
                 .extracting(VpcNetwork.Interface::publicIp, VpcNetwork.Interface::egress)
                 .containsExactly(tuple("198.18.0.2", true));
 
@@ -117,7 +117,7 @@ class TaskInterfacesTest {
         Tx tx = begin();
         attach(tx, "public", fixture.subnet, true);
         attach(tx, "private", fixture.subnet, false);
-        return TaskInterfaces.network(tx, fixture.vpc).interfaces().stream()
+        return VpcNetworks.of(tx, fixture.vpc).interfaces().stream()
                 .sorted(Comparator.comparing(VpcNetwork.Interface::privateIp))
                 .map(row -> row.publicIp() + " " + row.egress())
                 .toList();
@@ -151,17 +151,17 @@ class TaskInterfacesTest {
         String web = fixture.group("web");
         State before = fixture.node.log.state();
         fixture.subnet(fixture.vpc, "10.0.1.0/24");
-        assertThat(TaskInterfaces.changed(before, fixture.node.log.state())).isFalse();
+        assertThat(VpcNetworks.changed(before, fixture.node.log.state())).isFalse();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(web)
                 .ipPermissions(p -> p.ipProtocol("tcp")
                         .fromPort(80)
                         .toPort(81)
                         .userIdGroupPairs(pair -> pair.groupId(web))
                         .ipv6Ranges(range -> range.cidrIpv6("::/0"))));
-        assertThat(TaskInterfaces.changed(before, fixture.node.log.state())).isTrue();
+        assertThat(VpcNetworks.changed(before, fixture.node.log.state())).isTrue();
         Tx tx = begin();
         attach(tx, "task", fixture.subnet, false, web);
-        assertThat(TaskInterfaces.network(tx, fixture.vpc).groups())
+        assertThat(VpcNetworks.of(tx, fixture.vpc).groups())
                 .containsExactly(new VpcNetwork.Group(
                         web,
                         List.of(new VpcNetwork.Rule(6, 80, 81, null, web)),

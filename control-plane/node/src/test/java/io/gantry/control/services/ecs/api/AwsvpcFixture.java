@@ -2,6 +2,8 @@ package io.gantry.control.services.ecs.api;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.control.admin.Why;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
@@ -11,6 +13,8 @@ import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -142,5 +146,13 @@ abstract class AwsvpcFixture {
                         .put("cluster", "demo")
                         .put("subject", subject))
                 .toString();
+    }
+
+    /** The Service Connect namespaces of a worker. */
+    List<ServiceConnectNamespace> namespaces(WorkerId worker, boolean foreign) {
+        var renderer = new ServiceConnectNamespaces(ClusterState.of(fixture.log.state()));
+        return renderer.clients(worker, foreign, renderer::hasHostPorts).entrySet().stream()
+                .map(each -> new ServiceConnectNamespace(renderer.endpoints(each.getKey()), each.getValue()))
+                .toList();
     }
 }

@@ -115,11 +115,7 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
     }
 
     private ServiceConnectNamespace seenBy(Task client, boolean foreign) {
-        return ServiceConnectNamespaces.of(
-                        ClusterState.of(fixture.log.state()),
-                        WorkerId.parse(id(client.containerInstanceArn())),
-                        foreign)
-                .stream()
+        return namespaces(WorkerId.parse(id(client.containerInstanceArn())), foreign).stream()
                 .filter(each -> each.clients().stream().map(Client::task).anyMatch(id(client.taskArn())::equals))
                 .findFirst()
                 .orElseThrow();

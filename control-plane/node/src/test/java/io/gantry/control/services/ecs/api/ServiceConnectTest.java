@@ -14,8 +14,6 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.agent.AgentPayloads;
-import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import java.time.Duration;
@@ -90,7 +88,7 @@ class ServiceConnectTest extends AwsvpcFixture {
     }
 
     private List<ServiceConnectNamespace> rendered() {
-        return ServiceConnectNamespaces.of(ClusterState.of(fixture.log.state()), worker, false);
+        return namespaces(worker, false);
     }
 
     private Endpoint endpoint() {

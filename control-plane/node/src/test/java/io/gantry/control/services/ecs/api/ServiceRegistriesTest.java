@@ -82,7 +82,7 @@ class ServiceRegistriesTest extends BalancedFixture {
     private List<String> answers() {
         var state = fixture.log.state();
         return new NamespaceRecords()
-                .records(state, Route53State.ZONES.list(state, "").findFirst().orElseThrow()).stream()
+                .records(state, Route53State.ZONES.list(state, "").findFirst().orElseThrow()).values().stream()
                         .map(set -> set.name() + ' ' + set.values().getFirst())
                         .toList();
     }

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.connect;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.Client;
@@ -26,10 +27,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Renders the endpoints that the tasks of one worker can call. */
+/** Renders the clients of a worker, and the endpoints that they can call. Pure. */
 public final class ServiceConnectNamespaces {
     /**
      * Clients that see the same servers. Addresses mean nothing outside their VPC, so a client sees only the awsvpc
@@ -37,70 +40,88 @@ public final class ServiceConnectNamespaces {
      *
      * @param vpcId empty for bridge tasks without a network interface
      * @param groups the security groups that limit calls to host ports; null if none do
+     * @param callsFromHost whether the clients may call the loopback of their worker
      */
-    private record Scope(
-            String namespaceId, String vpcId, @Nullable List<String> groups) {}
+    public record Scope(
+            String namespaceId, String vpcId, @Nullable List<String> groups, boolean callsFromHost) {}
 
     private record Source(Revision revision, Port port) {}
 
+    /** What a member's revision contributes to {@link #clients}. */
+    private record Shape(long number, String namespaceId, List<Port> ports, boolean hasHostPorts) {}
+
     private final ClusterState state;
-    private final boolean foreign;
-    private final boolean callsFromHost;
-    private final Map<String, Boolean> hasHostPorts = new HashMap<>();
 
-    private ServiceConnectNamespaces(ClusterState state, @Nullable Worker worker, boolean foreign) {
+    public ServiceConnectNamespaces(ClusterState state) {
         this.state = state;
-        this.foreign = foreign;
-        callsFromHost = !foreign
-                && worker != null
-                && worker.attributes().containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
     }
 
-    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     public static boolean changed(State before, State after) {
-        return before.get(ServiceConnectMember.TABLE) != after.get(ServiceConnectMember.TABLE);
+        return after.differsFrom(before, ServiceConnectMember.TABLE);
     }
 
-    /** The state is foreign if it is of another account than the worker. */
-    public static List<ServiceConnectNamespace> of(ClusterState state, WorkerId worker, boolean foreign) {
-        if (state.state().get(ServiceConnectMember.TABLE).size() == 0) {
-            return List.of();
-        }
-        var renderer = new ServiceConnectNamespaces(state, state.workers().get(worker), foreign);
-        var clients = new LinkedHashMap<Scope, List<Client>>();
-        state.aliveOn(worker).forEach(task -> renderer.addClient(task, clients));
-        return clients.entrySet().stream()
-                .map(each -> new ServiceConnectNamespace(renderer.endpoints(each.getKey()), each.getValue()))
+    /** Whether a member's change can affect {@link #clients} whose tasks have not changed. */
+    public static boolean affectsClients(@Nullable ServiceConnectMember before, @Nullable ServiceConnectMember after) {
+        return !shapes(before).equals(shapes(after));
+    }
+
+    private static List<Shape> shapes(@Nullable ServiceConnectMember member) {
+        return Stream.ofNullable(member)
+                .flatMap(each -> each.revisions().stream())
+                .map(each -> new Shape(each.number(), each.namespaceId(), each.ports(), hasHostPorts(each)))
                 .toList();
     }
 
-    private void addClient(Task task, Map<Scope, List<Client>> clients) {
-        ServiceKey service = task.service();
-        ServiceConnectMember connectMember =
-                service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
-        Revision revision = connectMember == null ? null : connectMember.revision(task.deployment());
-        if (revision == null) {
-            return;
-        }
-        String id = task.id().toString();
-        String namespace = revision.namespaceId();
-        TaskInterface eni = TaskInterfaces.of(state.state(), id);
-        if (BridgeTasks.includes(task)) {
-            var scope = new Scope(namespace, eni == null ? "" : eni.vpcId(), null);
-            clients.computeIfAbsent(scope, _ -> new ArrayList<>()).add(new Client(id, "", List.of(), foreign));
-        } else if (eni != null) {
-            var scope = new Scope(namespace, eni.vpcId(), hasHostPorts(namespace) ? eni.groups() : null);
-            clients.computeIfAbsent(scope, _ -> new ArrayList<>())
-                    .add(new Client(id, eni.privateIp(), ingress(revision), foreign));
-        }
+    private static boolean hasHostPorts(Revision revision) {
+        return revision.instances().stream().anyMatch(Instance::onBridge);
     }
 
-    private boolean hasHostPorts(String namespaceId) {
-        return hasHostPorts.computeIfAbsent(
-                namespaceId,
-                id -> ServiceConnectMember.revisionsIn(state.state(), id)
-                        .flatMap(each -> each.instances().stream())
-                        .anyMatch(Instance::onBridge));
+    /** Whether a namespace has servers in network mode bridge; reads all its tasks. */
+    public boolean hasHostPorts(String namespaceId) {
+        return ServiceConnectMember.revisionsIn(state.state(), namespaceId)
+                .anyMatch(ServiceConnectNamespaces::hasHostPorts);
+    }
+
+    /**
+     * The worker's tasks that use Service Connect.
+     *
+     * @param foreign whether the state is of another account than the worker
+     * @param hasHostPorts the result of {@link #hasHostPorts(String)}
+     */
+    public Map<Scope, List<Client>> clients(WorkerId worker, boolean foreign, Predicate<String> hasHostPorts) {
+        var clients = new HashMap<Scope, List<Client>>();
+        if (state.state().get(ServiceConnectMember.TABLE).size() == 0) {
+            return clients;
+        }
+        Worker row = state.workers().get(worker);
+        boolean callsFromHost =
+                !foreign && row != null && row.attributes().containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
+        state.aliveOn(worker).forEach(task -> {
+            Revision revision = revision(task);
+            if (revision == null) {
+                return;
+            }
+            String id = task.id().toString();
+            String namespace = revision.namespaceId();
+            TaskInterface eni = TaskInterfaces.of(state.state(), id);
+            if (BridgeTasks.includes(task)) {
+                var scope = new Scope(namespace, eni == null ? "" : eni.vpcId(), null, callsFromHost);
+                clients.computeIfAbsent(scope, _ -> new ArrayList<>()).add(new Client(id, "", List.of(), foreign));
+            } else if (eni != null) {
+                var scope = new Scope(
+                        namespace, eni.vpcId(), hasHostPorts.test(namespace) ? eni.groups() : null, callsFromHost);
+                clients.computeIfAbsent(scope, _ -> new ArrayList<>())
+                        .add(new Client(id, eni.privateIp(), ingress(revision), foreign));
+            }
+        });
+        clients.replaceAll((_, each) -> KeyedList.of(each, Client::task));
+        return clients;
+    }
+
+    private @Nullable Revision revision(Task task) {
+        ServiceKey service = task.service();
+        ServiceConnectMember member = service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
+        return member == null ? null : member.revision(task.deployment());
     }
 
     private static List<Ingress> ingress(Revision revision) {
@@ -110,12 +131,29 @@ public final class ServiceConnectNamespaces {
                 .toList();
     }
 
-    private List<Endpoint> endpoints(Scope scope) {
+    /** The endpoints of a scope, by alias. */
+    public KeyedList<Endpoint> endpoints(Scope scope) {
+        return KeyedList.of(endpoints(scope, _ -> true), each -> each.alias().toString());
+    }
+
+    /** Endpoints of an earlier state, with those of some aliases as they are in this one. */
+    public KeyedList<Endpoint> with(KeyedList<Endpoint> endpoints, Scope scope, Set<Alias> aliases) {
+        KeyedList<Endpoint> updated = endpoints;
+        for (Alias alias : aliases) {
+            updated = updated.without(alias.toString());
+        }
+        for (Endpoint endpoint : endpoints(scope, aliases::contains)) {
+            updated = updated.with(endpoint.alias().toString(), endpoint);
+        }
+        return updated;
+    }
+
+    private List<Endpoint> endpoints(Scope scope, Predicate<Alias> selected) {
         var sources = new LinkedHashMap<Alias, List<Source>>();
         for (Revision revision : ServiceConnectMember.revisionsIn(state.state(), scope.namespaceId())
                 .toList()) {
             for (Port port : revision.ports()) {
-                if (port.alias() != null) {
+                if (port.alias() != null && selected.test(port.alias())) {
                     sources.computeIfAbsent(port.alias(), _ -> new ArrayList<>())
                             .add(new Source(revision, port));
                 }
@@ -128,29 +166,33 @@ public final class ServiceConnectNamespaces {
                 .toList();
     }
 
+    /** The newest revision comes first. */
     private List<Pool> pools(List<Source> sources, Scope scope) {
         if (sources.getFirst().revision().weights() == null) {
-            return List.of(new Pool(
-                    "all",
-                    1,
-                    1,
-                    sources.stream().flatMap(each -> servers(each, scope)).toList()));
+            return KeyedList.of(List.of(new Pool("all", 1, 1, servers(sources, scope))), Pool::id);
         }
-        return sources.stream().map(each -> weightedPool(each, scope)).toList();
+        var pools = new HashMap<String, Pool>();
+        for (Source source : sources) {
+            long number = source.revision().number();
+            Weights weights = Objects.requireNonNullElse(source.revision().weights(), Weights.NONE);
+            pools.put(
+                    Long.toString(Long.MAX_VALUE - number),
+                    new Pool(
+                            Long.toString(number),
+                            weights.production(),
+                            weights.test(),
+                            servers(List.of(source), scope)));
+        }
+        return KeyedList.of(pools);
     }
 
-    private Pool weightedPool(Source source, Scope scope) {
-        Weights weights = Objects.requireNonNullElse(source.revision().weights(), Weights.NONE);
-        return new Pool(
-                Long.toString(source.revision().number()),
-                weights.production(),
-                weights.test(),
-                servers(source, scope).toList());
-    }
-
-    private Stream<Server> servers(Source source, Scope scope) {
-        return source.revision().instances().stream()
-                .flatMap(each -> Stream.ofNullable(server(each, source.port(), scope)));
+    private List<Server> servers(List<Source> sources, Scope scope) {
+        return KeyedList.of(
+                sources.stream()
+                        .flatMap(source -> source.revision().instances().stream()
+                                .flatMap(each -> Stream.ofNullable(server(each, source.port(), scope))))
+                        .toList(),
+                Server::task);
     }
 
     /** Null if the scope's clients cannot call it. */
@@ -165,7 +207,7 @@ public final class ServiceConnectNamespaces {
         Worker host = task == null ? null : state.workers().get(task.worker());
         Integer hostPort = task == null ? null : BridgeTasks.hostPort(state, task, port);
 
-        if (host == null || hostPort == null || !isCallable(instance.address())) {
+        if (host == null || hostPort == null || !isCallable(instance.address(), scope)) {
             return null;
         }
         var server = new Server(id, instance.address(), hostPort, instance.ready(), true);
@@ -176,8 +218,8 @@ public final class ServiceConnectNamespaces {
     }
 
     /** In a task's own network namespace, a loopback address would be the task itself. */
-    private boolean isCallable(String address) {
+    private static boolean isCallable(String address, Scope scope) {
         IpRange ip = IpRange.ipv4Block(address + "/32");
-        return ip != null && (address.startsWith("127.") ? callsFromHost : !ip.isReserved());
+        return ip != null && (address.startsWith("127.") ? scope.callsFromHost() : !ip.isReserved());
     }
 }

@@ -9,15 +9,13 @@ import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.elb.ElbFixture;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
 
-class ZoneUpdatesTest {
+class ZoneCacheTest {
     private final ElbFixture fixture = new ElbFixture();
     private final TestNode node = fixture.node;
     private final Route53Client dns = node.client(Route53Client.builder());
@@ -44,21 +42,19 @@ class ZoneUpdatesTest {
 
     private DnsConfig render(int vpcs) {
         var region = new AccountRegion(TestNode.REGION, TestNode.ACCOUNT);
-        return new ZoneUpdates()
-                .render(
+        return new ZoneCache()
+                .get(
                         node.log.state(),
-                        node.log.ecs().workers().values().findFirst().orElseThrow(),
+                        "192.0.2.1:53",
                         TestNode.ACCOUNT,
                         IntStream.range(0, vpcs)
-                                .mapToObj(i -> new ZoneUpdates.TaskVpc(region, "vpc-" + i, i))
+                                .mapToObj(i -> new ZoneCache.TaskVpc(region, "vpc-" + i, i))
                                 .toList());
     }
 
     @Test
     void eachZoneIsSentOnceAndLosesItsRecordsAboveTheBudget() {
-        EcsClient ecs = node.client(EcsClient.builder());
-        ecs.createCluster(r -> r.clusterName("default"));
-        fixture.connectWorker(ecs, Map.of(DnsConfig.LISTENER_ATTRIBUTE, "192.0.2.1:53"));
+
         assertThat(render(2)).isEqualTo(DnsConfig.NONE);
         zone("large.test", 10);
         zone("small.test", 1);
