@@ -37,7 +37,7 @@ public final class DataPlane {
     private final TrafficEncryption encryption;
     private final @Nullable PeerKey key;
     private final Map<String, Router> routers = new HashMap<>();
-    private final Map<String, LocalVpc> applied = new HashMap<>();
+
     private final Map<String, WiredBalancerNode> wired = new HashMap<>();
 
     /** The connected interfaces of proxies, by the name of their namespace. */
@@ -45,6 +45,9 @@ public final class DataPlane {
 
     /** The public addresses that are routed to each router. */
     private final Map<String, Set<String>> publicRoutes = new HashMap<>();
+
+    /** The routers whose public addresses are routed as {@link #publicRoutes} says. */
+    private final Set<String> routedPublicly = new HashSet<>();
 
     /** The routers whose uplink has to be configured again. */
     private final Set<String> disconnected = new HashSet<>();
@@ -86,23 +89,23 @@ public final class DataPlane {
      *
      * @return the errors by VPC id
      */
-    Map<String, String> reconcile(List<VpcNetwork> vpcs, HostRules.Services services) throws IOException {
+    Map<String, String> reconcile(List<IndexedVpc> vpcs, HostRules.Services services) throws IOException {
         removeStale(vpcs);
         Map<String, String> errors = new TreeMap<>();
         Map<Uplink, LocalVpc> opened = new LinkedHashMap<>();
-        for (VpcNetwork vpc : vpcs) {
+        for (IndexedVpc vpc : vpcs) {
             try {
                 var view = new LocalVpc(vpc, tunnel);
                 opened.put(open(view).uplink(), view);
             } catch (IOException | IllegalArgumentException failure) {
-                errors.put(vpc.id(), String.valueOf(failure.getMessage()));
+                errors.put(vpc.vpc().id(), String.valueOf(failure.getMessage()));
             }
         }
         Map<String, EncryptionStage> stages = encryption.plan(
                 vpcs.stream().map(vpc -> new LocalVpc(vpc, tunnel)).toList(), () -> plainInterfaces(opened.values()));
-        List<VpcNetwork> routed = opened.values().stream().map(LocalVpc::vpc).toList();
+        List<IndexedVpc> routed = opened.values().stream().map(LocalVpc::index).toList();
         opened.replaceAll(
-                (_, view) -> new LocalVpc(view.vpc(), tunnel, stages, PeeringLinks.peersOf(view.vpc(), routed)));
+                (_, view) -> new LocalVpc(view.index(), tunnel, stages, PeeringLinks.peersOf(view.vpc(), routed)));
         views = opened;
         try {
             encryption.apply();
@@ -124,7 +127,8 @@ public final class DataPlane {
                 }
             }
         }
-        if (views.size() == vpcs.size() && applied.size() == vpcs.size()) {
+        if (views.size() == vpcs.size()
+                && views.values().stream().allMatch(view -> router(view).follows(view))) {
             finishEncryption();
         }
         return errors;
@@ -133,8 +137,7 @@ public final class DataPlane {
     private Set<String> plainInterfaces(Collection<LocalVpc> opened) throws IOException {
         Set<String> ids = new HashSet<>();
         for (LocalVpc view : opened) {
-            ids.addAll(Objects.requireNonNull(routers.get(names.router(view.vpc())))
-                    .plainInterfaces(view));
+            ids.addAll(router(view).plainInterfaces(view));
         }
         return ids;
     }
@@ -160,6 +163,10 @@ public final class DataPlane {
         return encryption.findings();
     }
 
+    private Router router(LocalVpc view) {
+        return Objects.requireNonNull(routers.get(names.router(view.vpc())));
+    }
+
     private Router open(LocalVpc view) throws IOException {
         String name = names.router(view.vpc());
         Router known = routers.get(name);
@@ -172,7 +179,7 @@ public final class DataPlane {
             router.routeLoopback(loopbackBalancers);
         }
         routers.put(name, router);
-        applied.remove(name);
+        routedPublicly.remove(name);
         disconnected.remove(name);
         return router;
     }
@@ -192,18 +199,18 @@ public final class DataPlane {
 
     private void reconcile(LocalVpc view) throws IOException {
         String name = names.router(view.vpc());
-        Router router = Objects.requireNonNull(routers.get(name));
-        if (!view.equals(applied.get(name))) {
-            applied.remove(name);
+        Router router = router(view);
+        if (!router.follows(view)) {
             router.reconcile(view, key);
-            Set<String> addresses =
-                    routesPublicAddresses ? view.publicAddresses().keySet() : publicRoutes.get(name);
-            if (addresses == null) {
-                addresses = PublicRoutes.actual(host, router.uplink());
-            }
-            publicRoutes.put(name, addresses);
+        }
+        Set<String> addresses = routesPublicAddresses ? view.publicAddresses().keySet() : publicRoutes.get(name);
+        if (addresses == null) {
+            addresses = PublicRoutes.actual(host, router.uplink());
+        }
+        if (!addresses.equals(publicRoutes.put(name, addresses)) || !routedPublicly.contains(name)) {
+            routedPublicly.remove(name);
             PublicRoutes.reconcile(host, router.uplink(), addresses);
-            applied.put(name, view);
+            routedPublicly.add(name);
         }
         router.routeQueries(view, resolving.contains(view.vpc().vni()));
     }
@@ -249,15 +256,15 @@ public final class DataPlane {
         return devices;
     }
 
-    private void removeStale(List<VpcNetwork> vpcs) throws IOException {
+    private void removeStale(List<IndexedVpc> vpcs) throws IOException {
         Set<String> desired = new HashSet<>(Set.of(names.wireGuardNamespace()));
-        for (VpcNetwork vpc : vpcs) {
-            desired.add(names.router(vpc));
+        for (IndexedVpc vpc : vpcs) {
+            desired.add(names.router(vpc.vpc()));
             new LocalVpc(vpc, tunnel).local().forEach(eni -> desired.add(names.taskNamespace(eni)));
         }
         routers.keySet().retainAll(desired);
         proxies.keySet().retainAll(desired);
-        applied.keySet().retainAll(desired);
+        routedPublicly.retainAll(desired);
         publicRoutes.keySet().retainAll(desired);
         disconnected.retainAll(desired);
         for (String name : namespaces()) {
@@ -301,7 +308,7 @@ public final class DataPlane {
      */
     void routePublicAddresses(boolean enabled) {
         if (enabled != routesPublicAddresses) {
-            applied.clear();
+            routedPublicly.clear();
         }
         routesPublicAddresses = enabled;
     }

@@ -24,6 +24,10 @@ final class HostFilter {
 
     private List<String> balancerAddresses = List.of();
     private String chain = "";
+
+    /** What the table of routers was rendered from. */
+    private List<?> inputs = List.of();
+
     private boolean removed;
     private boolean policiesFail;
 
@@ -34,9 +38,11 @@ final class HostFilter {
 
     void apply(Map<Uplink, LocalVpc> routers, HostRules.Services services) throws IOException {
         removed = false;
-        if (applyTable(names.table(), HostRules.nftables(names, routers, services))) {
+        List<?> latest = HostRules.inputs(routers, services);
+        if (!latest.equals(inputs) && applyTable(names.table(), HostRules.nftables(names, routers, services))) {
             applyPolicies(HostRules.policies(names, routers.values()));
         }
+        inputs = latest;
         String script = HostRules.iptables(names, routers.keySet());
         if (!script.equals(chain) && Shell.find("iptables") != null) {
             host.run(script, "iptables-restore", "-w", "--noflush");
@@ -132,6 +138,7 @@ final class HostFilter {
     /** Removes all but the listeners' table, also what an earlier worker left. */
     void remove() throws IOException {
         tables.remove(names.table());
+        inputs = List.of();
         chain = "";
         if (removed || Shell.find("nft") == null) {
             return;

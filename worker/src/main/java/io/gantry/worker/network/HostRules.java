@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,16 @@ final class HostRules {
             add rule ip %1$s input iifname "%3$s*" udp dport %2$d drop
             add rule ip %1$s input iif != lo udp dport %2$d jump tunnel
             """.formatted(names.table(), names.port(), Uplink.DEVICE_PREFIX);
+    }
+
+    /** All that {@link #nftables} depends on; it stays equal while tasks come and go on the same workers. */
+    static List<?> inputs(Map<Uplink, LocalVpc> routers, Services services) {
+        var inputs = new ArrayList<Object>(List.of(services));
+        routers.forEach((uplink, view) -> {
+            inputs.addAll(List.of(uplink, view.vpc().foreign(), view.stages()));
+            view.reachable().forEach(each -> inputs.addAll(List.of(each.vpc().vni(), each.hosts())));
+        });
+        return inputs;
     }
 
     /** The input of {@code nft -f}. */

@@ -3,6 +3,7 @@ package io.gantry.worker.network;
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.worker.network.IndexedVpc.Host;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,88 +14,105 @@ import org.jspecify.annotations.Nullable;
  * A VPC as the worker with the endpoint {@code tunnel} sees it.
  *
  * @param stages by the key of each peer that is not {@code PLAIN}
- * @param peered those of its peered VPCs that have a router on this worker
+ * @param peerIndexes those of its peered VPCs that have a router on this worker
  */
-record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages, List<VpcNetwork> peered) {
-    LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages) {
-        this(vpc, tunnel, stages, List.of());
+record LocalVpc(IndexedVpc index, Tunnel tunnel, Map<String, EncryptionStage> stages, List<IndexedVpc> peerIndexes) {
+
+    LocalVpc(IndexedVpc index, Tunnel tunnel) {
+        this(index, tunnel, Map.of(), List.of());
     }
 
-    LocalVpc(VpcNetwork vpc, Tunnel tunnel) {
-        this(vpc, tunnel, Map.of());
+    /** An interface and its worker. */
+    record Placed(Interface eni, Host host) {}
+
+    VpcNetwork vpc() {
+        return index.vpc();
+    }
+
+    List<VpcNetwork> peered() {
+        return peerIndexes.stream().map(IndexedVpc::vpc).toList();
     }
 
     boolean encrypts() {
-        return vpc.encryption() != null && vpc.encryption().enabled();
+        VpcNetwork.Encryption encryption = vpc().encryption();
+        return encryption != null && encryption.enabled();
     }
 
-    /** The key of an interface's worker; null also if its traffic stays on this machine. */
-    @Nullable String key(Interface eni) {
-        return vpc.encryption() == null
-                        || eni.tunnel().startsWith("127.")
-                        || eni.tunnel().startsWith(tunnel.address() + ':')
+    /** The key of a worker; null also if its traffic stays on this machine. */
+    @Nullable String key(Host host) {
+        return vpc().encryption() == null
+                        || host.tunnel().startsWith("127.")
+                        || host.tunnel().startsWith(tunnel.address() + ':')
                 ? null
-                : tunnelled()
-                        .flatMap(each -> Stream.ofNullable(each.encryption()))
-                        .flatMap(each -> Stream.ofNullable(each.keys().get(eni.id())))
-                        .findFirst()
-                        .orElse(null);
+                : host.key();
     }
 
-    EncryptionStage stage(Interface eni) {
-        String key = key(eni);
+    EncryptionStage stage(Host host) {
+        String key = stages.isEmpty() ? null : key(host);
         return key == null ? EncryptionStage.PLAIN : stages.getOrDefault(key, EncryptionStage.PLAIN);
     }
 
     boolean usesWireGuard() {
-        return remote().stream().anyMatch(eni -> stage(eni) != EncryptionStage.PLAIN);
-    }
-
-    /** The peers from which plain packets are accepted. */
-    List<Tunnel> plainPeers() {
-        return remote().stream()
-                .filter(eni -> stage(eni) != EncryptionStage.ENCRYPTED)
-                .map(Interface::tunnel)
-                .distinct()
-                .map(Tunnel::parse)
-                .toList();
+        return !stages.isEmpty() && remoteHosts().anyMatch(host -> stage(host) != EncryptionStage.PLAIN);
     }
 
     List<Interface> local() {
         String own = tunnel.toString();
-        return vpc.interfaces().stream().filter(eni -> eni.tunnel().equals(own)).toList();
+        return index.hosts().stream()
+                .filter(host -> host.tunnel().equals(own))
+                .flatMap(host -> index.on(host).stream())
+                .toList();
+    }
+
+    /** This VPC, and then its peers. */
+    List<IndexedVpc> reachable() {
+        return Stream.concat(Stream.of(index), peerIndexes.stream()).toList();
     }
 
     /**
      * Traffic between two VPCs uses the tunnel with the lower identifier in both directions, so each router sees all
      * packets of a connection.
      */
-    private Stream<VpcNetwork> tunnelled() {
-        return Stream.concat(Stream.of(vpc), peered.stream().filter(peer -> peer.vni() > vpc.vni()));
+    boolean isTunnelled(IndexedVpc reachable) {
+        return reachable.vpc().vni() >= vpc().vni();
     }
 
-    /** The interfaces of this VPC and of its peers. */
-    List<Interface> reachable() {
-        return Stream.concat(Stream.of(vpc), peered.stream())
-                .flatMap(each -> each.interfaces().stream())
-                .toList();
+    /** Whether a worker is another one, and has a tunnel. */
+    boolean isRemote(Host host) {
+        return !host.tunnel().isEmpty() && !host.tunnel().equals(tunnel.toString());
     }
 
-    /** The interfaces on other workers that have a tunnel. */
-    List<Interface> remote() {
-        String own = tunnel.toString();
-        return tunnelled()
-                .flatMap(each -> each.interfaces().stream())
-                .filter(eni -> !eni.tunnel().isEmpty() && !eni.tunnel().equals(own))
+    Stream<Host> remoteHosts() {
+        return reachable().stream()
+                .filter(this::isTunnelled)
+                .flatMap(each -> each.hosts().stream())
+                .filter(this::isRemote)
+                .distinct();
+    }
+
+    /** The interfaces that are routed to a remote host. */
+    Stream<Interface> on(Host host) {
+        return reachable().stream().filter(this::isTunnelled).flatMap(each -> each.on(host).stream());
+    }
+
+    /** All interfaces of the {@link #remoteHosts}. */
+    List<Placed> remote() {
+        return remoteHosts()
+                .flatMap(host -> on(host).map(eni -> new Placed(eni, host)))
                 .toList();
     }
 
     List<Tunnel> peers() {
-        return remote().stream()
-                .map(Interface::tunnel)
-                .distinct()
-                .map(Tunnel::parse)
-                .toList();
+        return tunnels(remoteHosts());
+    }
+
+    /** The peers from which plain packets are accepted. */
+    List<Tunnel> plainPeers() {
+        return tunnels(remoteHosts().filter(host -> stage(host) != EncryptionStage.ENCRYPTED));
+    }
+
+    static List<Tunnel> tunnels(Stream<Host> hosts) {
+        return hosts.map(Host::tunnel).distinct().map(Tunnel::parse).toList();
     }
 
     boolean isOnThisMachine(Tunnel peer) {
@@ -113,6 +131,10 @@ record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stag
     }
 
     String resolver() {
+        return resolver(vpc());
+    }
+
+    static String resolver(VpcNetwork vpc) {
         return IpRange.ipv4(vpc.cidrs().getFirst()).host(2);
     }
 }

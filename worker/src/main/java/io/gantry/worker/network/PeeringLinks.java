@@ -16,10 +16,10 @@ final class PeeringLinks {
 
     private PeeringLinks() {}
 
-    static List<VpcNetwork> peersOf(VpcNetwork vpc, List<VpcNetwork> all) {
+    static List<IndexedVpc> peersOf(VpcNetwork vpc, List<IndexedVpc> all) {
         return all.stream()
-                .filter(other ->
-                        vpc.peerings().stream().anyMatch(each -> each.vpcId().equals(other.id())))
+                .filter(other -> vpc.peerings().stream()
+                        .anyMatch(each -> each.vpcId().equals(other.vpc().id())))
                 .toList();
     }
 

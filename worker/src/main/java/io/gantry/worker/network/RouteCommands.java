@@ -2,6 +2,8 @@ package io.gantry.worker.network;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.worker.network.IndexedVpc.Host;
+import io.gantry.worker.network.LocalVpc.Placed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,10 +57,10 @@ final class RouteCommands {
                 .formatted(router, mtu, view.vpc().vni(), WireGuardRules.VXLAN_PORT);
     }
 
-    /** Tells the encrypted tunnel where the peers are. */
-    static List<String> encryptedPeers(LocalVpc view) {
-        return view.remote().stream()
-                .filter(eni -> view.stage(eni).sendsEncrypted())
+    /** Tells the encrypted tunnel where some peers are. */
+    static List<String> encryptedPeers(LocalVpc view, List<Host> hosts) {
+        return hosts.stream()
+                .filter(host -> view.stage(host).sendsEncrypted())
                 .map(view::key)
                 .distinct()
                 .map(key -> new PeerKey(Objects.requireNonNull(key)))
@@ -84,12 +86,12 @@ final class RouteCommands {
     }
 
     /**
-     * Tells the tunnel where the peers are. The kernel short-circuits VXLAN to a local address and bypasses the
+     * Tells the tunnel where some peers are. The kernel short-circuits VXLAN to a local address and bypasses the
      * receiver's connection tracking, so a worker on this machine is addressed through the uplink, and
      * {@link HostRules} redirects the packet.
      */
-    static List<String> peers(LocalVpc view, Uplink uplink) {
-        return view.peers().stream()
+    static List<String> peers(LocalVpc view, List<Host> hosts, Uplink uplink) {
+        return LocalVpc.tunnels(hosts.stream()).stream()
                 .map(peer -> "fdb replace %s dev vx0 dst %s port %d self permanent"
                         .formatted(
                                 peer.mac(),
@@ -98,11 +100,11 @@ final class RouteCommands {
                 .toList();
     }
 
-    static List<String> removeStale(LocalVpc view, Set<Route> actual) {
-        Set<Route> stale = new HashSet<>(actual);
-        view.local().forEach(eni -> stale.remove(Route.to(eni, NetworkNames.device(eni))));
-        for (Interface eni : view.remote()) {
-            Route plain = Route.to(eni, TUNNEL_DEVICE);
+    static List<String> removeStale(RouterChange change) {
+        Set<Route> stale = new HashSet<>(change.actual());
+        change.local().forEach(eni -> stale.remove(Route.to(eni, NetworkNames.device(eni))));
+        for (Placed remote : change.remote()) {
+            Route plain = Route.to(remote.eni(), TUNNEL_DEVICE);
             stale.remove(plain);
             stale.remove(plain.via(ENCRYPTED_DEVICE));
         }
@@ -119,8 +121,10 @@ final class RouteCommands {
     }
 
     /** The remote interfaces that have no route through either tunnel. */
-    static List<Interface> missingRemote(LocalVpc view, Set<Route> actual) {
-        return view.remote().stream()
+    static List<Interface> missingRemote(RouterChange change) {
+        Set<Route> actual = change.actual();
+        return change.remote().stream()
+                .map(Placed::eni)
                 .filter(eni -> {
                     Route plain = Route.to(eni, TUNNEL_DEVICE);
                     return !actual.contains(plain) && !actual.contains(plain.via(ENCRYPTED_DEVICE));
@@ -132,14 +136,15 @@ final class RouteCommands {
      * Routes each remote interface through the tunnel of its stage. The metric stays, so the kernel replaces a route
      * atomically. Encrypted ones are always written, as a peer's key may be new.
      */
-    static List<String> routeRemote(LocalVpc view, Set<Route> actual) {
+    static List<String> routeRemote(LocalVpc view, RouterChange change) {
         List<String> commands = new ArrayList<>();
-        for (Interface eni : view.remote()) {
+        for (Placed remote : change.remote()) {
+            Interface eni = remote.eni();
             Route plain = Route.to(eni, TUNNEL_DEVICE);
-            String key = view.key(eni);
-            if (key != null && view.stage(eni).sendsEncrypted()) {
+            String key = view.key(remote.host());
+            if (key != null && view.stage(remote.host()).sendsEncrypted()) {
                 commands.addAll(route(plain.via(ENCRYPTED_DEVICE), new PeerKey(key).mac()));
-            } else if (!actual.contains(plain)) {
+            } else if (!change.actual().contains(plain)) {
                 commands.addAll(route(plain, Tunnel.parse(eni.tunnel()).mac()));
             }
         }

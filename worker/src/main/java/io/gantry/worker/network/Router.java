@@ -2,6 +2,8 @@ package io.gantry.worker.network;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.worker.network.IndexedVpc.Host;
+import io.gantry.worker.network.LocalVpc.Placed;
 import io.gantry.worker.network.RouteCommands.Route;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +31,12 @@ final class Router {
 
     private boolean hasEncryptedTunnel;
     private boolean mayHavePeers;
+
+    /** What the kernel has; null if that has to be read, as after a failure. */
+    private @Nullable LocalVpc applied;
+
+    private String appliedRules = "";
+    private MemberSets members = new MemberSets();
 
     /** Whether the {@link ResolverRoute} is in place; null for a router that was just adopted. */
     private @Nullable Boolean resolving;
@@ -70,7 +78,9 @@ final class Router {
                 inside.delete(List.of("link del up0"));
             }
             uplink = createUplink(host, name, previous);
-            inside.run(RouterRules.render(view, uplink, mtu), "nft", "-f", "-");
+            var members = new MemberSets();
+            String rules = RouterRules.render(view, uplink, mtu, members);
+            inside.run(members.update(view, RouterChange.whole(view, Set.of())) + rules, "nft", "-f", "-");
         }
         host.batch("ip", RouteCommands.configureHost(uplink));
         inside.batch("ip", RouteCommands.configureRouter(uplink));
@@ -118,16 +128,30 @@ final class Router {
         return uplink;
     }
 
+    /** Whether the last reconciliation was for this state, and succeeded. */
+    boolean follows(LocalVpc view) {
+        return view.equals(applied);
+    }
+
     /**
-     * An address is routed to a new owner only after its rules are in and its old flows are gone.
+     * Writes what has changed since the last call. An address is routed to a new owner only after its rules are in and
+     * its old flows are gone.
      *
      * @param key this worker's, if it has one
      */
     void reconcile(LocalVpc view, @Nullable PeerKey key) throws IOException {
-        Set<Route> actual = routes();
-        inside.delete(RouteCommands.removeStale(view, actual));
-        inside.run(RouterRules.render(view, uplink, mtu), "nft", "-f", "-");
-        List<Interface> missing = RouteCommands.missingRemote(view, actual);
+        LocalVpc before = applied;
+        applied = null;
+        RouterChange change = before == null ? null : RouterChange.between(before, view);
+        boolean whole = change == null;
+        if (change == null) {
+            change = RouterChange.whole(view, routes());
+            appliedRules = "";
+            members = new MemberSets();
+        }
+        inside.delete(RouteCommands.removeStale(change));
+        applyRules(view, change);
+        List<Interface> missing = RouteCommands.missingRemote(change);
         if (!unused) {
             for (Interface eni : missing) {
                 deleteFlows(eni);
@@ -137,16 +161,36 @@ final class Router {
         if (key != null && view.usesWireGuard() && !hasEncryptedTunnel) {
             addEncryptedTunnel(view, key);
         }
+        List<Host> hosts = change.remote().stream()
+                .map(Placed::host)
+                .distinct()
+                .filter(host -> whole
+                        || before == null
+                        || before.on(host).findAny().isEmpty()
+                        || before.stage(host) != view.stage(host))
+                .toList();
         inside.batch(
                 "bridge",
-                Stream.concat(RouteCommands.peers(view, uplink).stream(), RouteCommands.encryptedPeers(view).stream())
+                Stream.concat(
+                                RouteCommands.peers(view, hosts, uplink).stream(),
+                                RouteCommands.encryptedPeers(view, hosts).stream())
                         .toList());
-        inside.batch("ip", RouteCommands.routeRemote(view, actual));
+        inside.batch("ip", RouteCommands.routeRemote(view, change));
         mayHavePeers |= !view.peered().isEmpty();
-        if (mayHavePeers) {
+        if (whole && mayHavePeers) {
             PeeringLinks.reconcile(inside, view, mtu);
             mayHavePeers = !view.peered().isEmpty();
         }
+        applied = view;
+    }
+
+    private void applyRules(LocalVpc view, RouterChange change) throws IOException {
+        String rules = RouterRules.render(view, uplink, mtu, members);
+        String script = members.update(view, change) + (rules.equals(appliedRules) ? "" : rules);
+        if (!script.isEmpty()) {
+            inside.run(script, "nft", "-f", "-");
+        }
+        appliedRules = rules;
     }
 
     private void addEncryptedTunnel(LocalVpc view, PeerKey key) throws IOException {
@@ -175,6 +219,7 @@ final class Router {
     List<String> plainInterfaces(LocalVpc view) throws IOException {
         Set<Route> actual = routes();
         return view.remote().stream()
+                .map(Placed::eni)
                 .filter(eni -> actual.contains(Route.to(eni, RouteCommands.TUNNEL_DEVICE)))
                 .map(Interface::id)
                 .toList();
@@ -228,6 +273,10 @@ final class Router {
      * @param loopbackBalancers the range of the loopback that the task sends to the router, if any
      */
     void attach(Interface eni, String mac, Path namespace, @Nullable String loopbackBalancers) throws IOException {
+        if (applied != null && applied.index().byId().find(eni.id()) == null) {
+            // Its removal has been applied already, so no later change would delete its device.
+            applied = null;
+        }
         var task = new Shell(namespace);
         // The interface of a bridge task's proxy can come back with another address.
         if (!task.list("route show default").isEmpty()

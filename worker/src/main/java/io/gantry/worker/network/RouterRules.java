@@ -6,16 +6,17 @@ import io.gantry.common.model.VpcNetwork.Group;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.model.VpcNetwork.Rule;
 import io.gantry.worker.runtime.TaskNetworks;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Renders the nftables transaction of one router: security groups, NAT and source validation. It flushes and refills
  * the table, because deleting and recreating it drops packets. Sets and chains are numbered, so that ids stay out of
- * the script and unused ones do not accumulate.
+ * the script and unused ones do not accumulate. The addresses of groups are in the {@link MemberSets}.
  */
 final class RouterRules {
     private static final int ICMP = 1;
@@ -43,21 +44,16 @@ final class RouterRules {
 
     private final StringBuilder script = new StringBuilder(DECLARATIONS);
     private final Map<String, Group> groups = new HashMap<>();
-    private final Map<String, List<String>> groupAddresses = new HashMap<>();
-    private final Map<String, String> addressSets = new HashMap<>();
+    private final MemberSets members;
     private final Map<String, String> groupChains = new HashMap<>();
 
-    private RouterRules(LocalVpc view) {
+    private RouterRules(LocalVpc view, MemberSets members) {
+        this.members = members;
         view.vpc().groups().forEach(group -> groups.put(group.id(), group));
-        for (Interface eni : view.reachable()) {
-            for (String group : eni.groups()) {
-                groupAddresses.computeIfAbsent(group, _ -> new ArrayList<>()).add(IpRange.ipv4Address(eni.privateIp()));
-            }
-        }
     }
 
-    static String render(LocalVpc view, Uplink uplink, int mtu) {
-        var rules = new RouterRules(view);
+    static String render(LocalVpc view, Uplink uplink, int mtu, MemberSets members) {
+        var rules = new RouterRules(view, members);
         rules.script.append(baseChains(view, uplink));
         view.vpc()
                 .cidrs()
@@ -121,8 +117,9 @@ final class RouterRules {
      * of an encrypting peer. A peer that is switching may use both.
      */
     private void encryption(LocalVpc view, int mtu) {
-        List<String> switching = view.remote().stream()
-                .filter(eni -> view.stage(eni).acceptsBoth())
+        List<String> switching = view.remoteHosts()
+                .filter(host -> view.stage(host).acceptsBoth())
+                .flatMap(view::on)
                 .map(eni -> IpRange.ipv4Address(eni.privateIp()))
                 .toList();
         if (!switching.isEmpty()) {
@@ -142,12 +139,10 @@ final class RouterRules {
         add("rule", "to_balancer ip saddr vmap @from_task");
         for (VpcNetwork.Balancer balancer : view.vpc().balancers()) {
             String address = IpRange.ipv4Address(balancer.address());
-            List<String> nodes = addresses(view.local(), balancer);
+            List<String> nodes =
+                    addresses(List.of(view.index()), balancer, view.tunnel().toString()::equals);
             if (nodes.isEmpty()) {
-                List<Interface> withTunnel = view.reachable().stream()
-                        .filter(eni -> !eni.tunnel().isEmpty())
-                        .toList();
-                nodes = addresses(withTunnel, balancer);
+                nodes = addresses(view.reachable(), balancer, tunnel -> !tunnel.isEmpty());
             }
             script.append("insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"
                     .formatted(address, nodes.isEmpty() ? "drop" : "goto to_balancer"));
@@ -163,9 +158,12 @@ final class RouterRules {
         }
     }
 
-    private static List<String> addresses(List<Interface> interfaces, VpcNetwork.Balancer balancer) {
-        return interfaces.stream()
-                .filter(eni -> balancer.nodes().contains(eni.task()))
+    private static List<String> addresses(
+            List<IndexedVpc> vpcs, VpcNetwork.Balancer balancer, Predicate<String> tunnels) {
+        return vpcs.stream()
+                .flatMap(vpc -> balancer.nodes().stream()
+                        .flatMap(node -> Stream.ofNullable(vpc.byOwner().find(node))))
+                .filter(eni -> tunnels.test(eni.tunnel()))
                 .map(eni -> IpRange.ipv4Address(eni.privateIp()))
                 .toList();
     }
@@ -252,7 +250,7 @@ final class RouterRules {
     /** Tasks have no IPv6 addresses, so a rule for an IPv6 range matches nothing. */
     private void allow(String prefix, Rule rule) {
         if (rule.group() != null) {
-            add("rule", prefix + '@' + addressSet(rule.group()) + traffic(rule) + " accept");
+            add("rule", prefix + '@' + members.nameOf(rule.group()) + traffic(rule) + " accept");
         } else if (rule.cidr() != null && !rule.cidr().contains(":")) {
             add("rule", prefix + IpRange.ipv4(rule.cidr()) + traffic(rule) + " accept");
         }
@@ -272,22 +270,6 @@ final class RouterRules {
             case ICMP -> " icmp type " + rule.fromPort() + (rule.toPort() < 0 ? "" : " icmp code " + rule.toPort());
             default -> protocol;
         };
-    }
-
-    private String addressSet(String group) {
-        String known = addressSets.get(group);
-        if (known != null) {
-            return known;
-        }
-        String set = "members" + addressSets.size();
-        addressSets.put(group, set);
-        add("set", set + " { type ipv4_addr; }");
-        script.append("flush set ip vpc ").append(set).append('\n');
-        List<String> addresses = groupAddresses.get(group);
-        if (addresses != null) {
-            element(set, String.join(", ", addresses));
-        }
-        return set;
     }
 
     private void addChains(String name) {

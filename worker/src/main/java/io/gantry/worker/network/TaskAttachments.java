@@ -39,7 +39,7 @@ public final class TaskAttachments implements TaskNetworks {
             throw TaskNetworks.failure(
                     "Service Connect needs a worker that runs as root and enforces awsvpc; this one emulates it");
         }
-        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
+        String resolver = LocalVpc.resolver(attachment.vpc());
         return new Addresses(
                 plane != null, eni.privateIp(), plane == null ? EmulatedAddresses.of(eni) : eni.publicIp(), resolver);
     }
@@ -84,7 +84,7 @@ public final class TaskAttachments implements TaskNetworks {
     @Override
     public List<String> createNamespace(AcsTask task) throws IOException, InterruptedException {
         Attachment attachment = networks.attachment(task);
-        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
+        String resolver = LocalVpc.resolver(attachment.vpc());
         Path resolvConf = directory.resolve("resolv-" + resolver + ".conf");
         Path namespace = networks.onLoop(() -> {
             // In place, as other tasks have it mounted; a power cut may have torn

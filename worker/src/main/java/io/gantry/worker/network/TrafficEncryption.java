@@ -112,7 +112,7 @@ final class TrafficEncryption {
                     .addKeyValue("encrypted", encrypted)
                     .log("WireGuard peers changed");
         }
-        device.configure(WireGuardRules.config(identity.privateKey(), tunnel, peers), WireGuardRules.nftables(peers));
+        device.configure(WireGuardRules.config(identity.privateKey(), tunnel, peers), peers);
         ready = true;
     }
 

@@ -66,7 +66,7 @@ public final class VpcNetworks implements AutoCloseable {
     private volatile Applied applied = new Applied(List.of(), Map.of(), new CountDownLatch(1));
 
     /** The outcome of one reconciliation, with errors by VPC id. */
-    private record Applied(List<VpcNetwork> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
+    private record Applied(List<IndexedVpc> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
 
     private record Desired(List<VpcNetwork> vpcs, DnsConfig dns, boolean restored) {}
 
@@ -198,7 +198,7 @@ public final class VpcNetworks implements AutoCloseable {
         if (desired == null) {
             return;
         }
-        List<VpcNetwork> vpcs = desired.vpcs();
+        List<IndexedVpc> vpcs = desired.vpcs().stream().map(this::index).toList();
         latest = desired;
         if (plane != null) {
             monitor.watch(plane, !vpcs.isEmpty(), this::reconcileAgain);
@@ -223,6 +223,14 @@ public final class VpcNetworks implements AutoCloseable {
         }
     }
 
+    private IndexedVpc index(VpcNetwork vpc) {
+        return applied.vpcs().stream()
+                .filter(known -> known.vpc().id().equals(vpc.id()))
+                .findFirst()
+                .map(known -> known.with(vpc))
+                .orElseGet(() -> IndexedVpc.of(vpc));
+    }
+
     private void reconcileAgain() {
         pending.compareAndSet(null, latest);
         reconcile();
@@ -243,14 +251,14 @@ public final class VpcNetworks implements AutoCloseable {
         reconcile();
     }
 
-    private Map<String, String> apply(List<VpcNetwork> vpcs) {
+    private Map<String, String> apply(List<IndexedVpc> vpcs) {
         try {
             return plane == null
                     ? Map.of()
                     : plane.reconcile(vpcs, new HostRules.Services(endpointPort.getAsInt(), monitor.resolver()));
         } catch (IOException | RuntimeException failure) {
             Map<String, String> errors = new TreeMap<>(Map.of("host", failure.toString()));
-            vpcs.forEach(vpc -> errors.put(vpc.id(), String.valueOf(failure.getMessage())));
+            vpcs.forEach(vpc -> errors.put(vpc.vpc().id(), String.valueOf(failure.getMessage())));
             return errors;
         }
     }
@@ -282,12 +290,11 @@ public final class VpcNetworks implements AutoCloseable {
         return find(applied.vpcs(), owner);
     }
 
-    private static @Nullable Attachment find(List<VpcNetwork> vpcs, String taskId) {
-        for (VpcNetwork vpc : vpcs) {
-            for (Interface eni : vpc.interfaces()) {
-                if (eni.task().equals(taskId)) {
-                    return new Attachment(vpc, eni);
-                }
+    private static @Nullable Attachment find(List<IndexedVpc> vpcs, String taskId) {
+        for (IndexedVpc index : vpcs) {
+            Interface eni = index.byOwner().find(taskId);
+            if (eni != null) {
+                return new Attachment(index.vpc(), eni);
             }
         }
         return null;

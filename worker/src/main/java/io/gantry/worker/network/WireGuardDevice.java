@@ -24,7 +24,7 @@ final class WireGuardDevice {
     private final Shell inside;
     private boolean configured;
     private String appliedConfig = "";
-    private String appliedRules = "";
+    private List<WireGuardPeer> appliedPeers = List.of();
 
     WireGuardDevice(Shell host, String name) {
         this.host = host;
@@ -58,11 +58,13 @@ final class WireGuardDevice {
     }
 
     /** Sets the peers; those that stay keep their sessions. */
-    void configure(String config, String rules) throws IOException {
-        if (!rules.equals(appliedRules)) {
+    void configure(String config, List<WireGuardPeer> peers) throws IOException {
+        String rules = WireGuardRules.nftables(appliedPeers, peers);
+        appliedPeers = List.of();
+        if (!rules.isEmpty()) {
             inside.run(rules, "nft", "-f", "-");
-            appliedRules = rules;
         }
+        appliedPeers = peers;
         if (!config.equals(appliedConfig)) {
             inside.run(config, "wg", "syncconf", "wg0", "/dev/stdin");
             appliedConfig = config;
@@ -132,7 +134,7 @@ final class WireGuardDevice {
     void remove() throws IOException {
         configured = false;
         appliedConfig = "";
-        appliedRules = "";
+        appliedPeers = List.of();
         if (exists()) {
             inside.delete(List.of("link del wg0"));
             host.run("", "ip", "netns", "del", name);

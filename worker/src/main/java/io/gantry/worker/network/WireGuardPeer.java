@@ -1,13 +1,13 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.model.VpcNetwork.Interface;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,21 +17,26 @@ import org.jspecify.annotations.Nullable;
  */
 record WireGuardPeer(PeerKey key, Tunnel tunnel, Map<Integer, List<Interface>> interfaces) {
 
-    /** Leaves out a worker that has registered an invalid key or endpoint, or this worker's key. */
+    /**
+     * Leaves out a worker that has registered an invalid key or endpoint, or this worker's key. The views have no
+     * peered VPCs.
+     */
     static List<WireGuardPeer> of(Collection<LocalVpc> views, PeerKey own) {
         Map<String, WireGuardPeer> peers = new HashMap<>();
         for (LocalVpc view : views) {
-            for (Interface eni : view.remote()) {
-                String key = view.key(eni);
+            view.remoteHosts().forEach(host -> {
+                String key = view.key(host);
                 WireGuardPeer peer = key == null || key.equals(own.hex())
                         ? null
-                        : peers.computeIfAbsent(key, _ -> parse(key, eni.tunnel()));
+                        : peers.computeIfAbsent(key, _ -> parse(key, host.tunnel()));
                 if (peer != null) {
-                    peer.interfaces
-                            .computeIfAbsent(view.vpc().vni(), _ -> new ArrayList<>())
-                            .add(eni);
+                    peer.interfaces.merge(
+                            view.vpc().vni(),
+                            view.index().on(host),
+                            (one, other) ->
+                                    Stream.concat(one.stream(), other.stream()).toList());
                 }
-            }
+            });
         }
         return peers.values().stream()
                 .sorted(Comparator.comparing(p -> p.key.hex()))

@@ -74,20 +74,28 @@ final class WireGuardRules {
     }
 
     /**
-     * The input of {@code nft -f}. A peer sends only as its own interfaces, and gets only what is for them. The bit
-     * offsets are those of the VNI, and of the inner source and destination.
+     * The input of {@code nft -f} after that for {@code applied}; empty if nothing has changed. A peer sends only as
+     * its own interfaces, and gets only what is for them. The bit offsets are those of the VNI, and of the inner source
+     * and destination.
      */
-    static String nftables(List<WireGuardPeer> peers) {
-        var script = new StringBuilder(DECLARATIONS);
+    static String nftables(List<WireGuardPeer> applied, List<WireGuardPeer> peers) {
+        boolean samePeers = keys(applied).equals(keys(peers));
+        var script = new StringBuilder(samePeers ? "" : DECLARATIONS);
         for (int i = 0; i < peers.size(); i++) {
-            allow(script, "from_peer", "from" + i, 336, peers.get(i));
-            allow(script, "to_peer", "to" + i, 368, peers.get(i));
+            if (!samePeers || !peers.get(i).equals(applied.get(i))) {
+                allow(script, "from_peer", "from" + i, 336, peers.get(i));
+                allow(script, "to_peer", "to" + i, 368, peers.get(i));
+            }
         }
         return script.toString();
     }
 
+    private static List<PeerKey> keys(List<WireGuardPeer> peers) {
+        return peers.stream().map(WireGuardPeer::key).toList();
+    }
+
     private static void allow(StringBuilder script, String map, String chain, int offset, WireGuardPeer peer) {
-        script.append("add chain ip6 tunnel " + chain + '\n');
+        script.append("add chain ip6 tunnel %1$s\nflush chain ip6 tunnel %1$s\n".formatted(chain));
         peer.interfaces()
                 .forEach((vni, interfaces) ->
                         script.append("add rule ip6 tunnel %s @th,96,24 %d @th,%d,32 { %s } accept\n"

@@ -109,9 +109,10 @@ final class Testbed implements AutoCloseable {
     /** Sends each worker the VPCs in which it has tasks and their peers, and starts a server in each new task. */
     void apply(VpcNetwork... vpcs) throws IOException {
         for (var worker : workers.entrySet()) {
-            List<VpcNetwork> own = List.of(vpcs).stream()
-                    .filter(vpc -> Stream.concat(Stream.of(vpc), PeeringLinks.peersOf(vpc, List.of(vpcs)).stream())
-                            .flatMap(each -> each.interfaces().stream())
+            List<IndexedVpc> all = Stream.of(vpcs).map(IndexedVpc::of).toList();
+            List<IndexedVpc> own = all.stream()
+                    .filter(vpc -> Stream.concat(Stream.of(vpc), PeeringLinks.peersOf(vpc.vpc(), all).stream())
+                            .flatMap(each -> each.vpc().interfaces().stream())
                             .anyMatch(eni -> eni.tunnel().equals(worker.getKey())))
                     .toList();
             assertThat(worker.getValue().reconcile(own, new HostRules.Services(ENDPOINT_PORT, "192.0.2.100")))

@@ -29,10 +29,11 @@ class WireGuardRulesTest {
 
     private LocalVpc view(Map<String, EncryptionStage> stages) {
         return new LocalVpc(
-                new VpcNetwork("vpc-1", 7, List.of("10.0.0.0/16"), List.of(), List.of())
-                        .withEncryption(interfaces, new VpcNetwork.Encryption(true, keys)),
+                IndexedVpc.of(new VpcNetwork("vpc-1", 7, List.of("10.0.0.0/16"), List.of(), List.of())
+                        .withEncryption(interfaces, new VpcNetwork.Encryption(true, keys))),
                 OWN,
-                stages);
+                stages,
+                List.of());
     }
 
     @Test
@@ -70,6 +71,41 @@ class WireGuardRulesTest {
                         new NetworkNames(8703), Map.of(new Uplink(0), view), new HostRules.Services(0, null)))
                 .contains("saddr 192.0.2.3 accept", "saddr 192.0.2.4 accept")
                 .doesNotContain("saddr 192.0.2.2");
+    }
+
+    @Test
+    void aTaskRewritesOnlyTheChainsOfItsWorker() {
+        task("192.0.2.2:8703", PEER_KEY);
+        task("192.0.2.3:8703", "03".repeat(32));
+        var before = WireGuardPeer.of(List.of(view(Map.of())), new PeerKey(OWN_KEY));
+        task("192.0.2.3:8703", "03".repeat(32));
+        var after = WireGuardPeer.of(List.of(view(Map.of())), new PeerKey(OWN_KEY));
+
+        assertThat(WireGuardRules.nftables(before, before)).isEmpty();
+        assertThat(WireGuardRules.nftables(List.of(), after)).contains("flush table", "from0", "from1");
+        // 10.0.0.11 and 10.0.0.12
+        assertThat(WireGuardRules.nftables(before, after))
+                .contains("flush chain ip6 tunnel from1", "flush chain ip6 tunnel to1", "{ 167772171, 167772172 }")
+                .doesNotContain("flush table", "from0");
+    }
+
+    @Test
+    void aPeerThatStartsToEncryptHasOnlyItsOwnRoutesReplaced() {
+        task("192.0.2.2:8703", PEER_KEY);
+        task("192.0.2.3:8703", "03".repeat(32));
+        LocalVpc accepting = view(Map.of(PEER_KEY, EncryptionStage.ACCEPTING));
+        LocalVpc sending = view(Map.of(PEER_KEY, EncryptionStage.SENDING));
+
+        for (var step : Map.of("vx1", List.of(accepting, sending), "vx0", List.of(sending, accepting))
+                .entrySet()) {
+            RouterChange change = RouterChange.between(
+                    step.getValue().getFirst(), step.getValue().getLast());
+            assertThat(RouteCommands.removeStale(change)).isEmpty();
+            assertThat(RouteCommands.missingRemote(change)).isEmpty();
+            assertThat(RouteCommands.routeRemote(step.getValue().getLast(), change))
+                    .hasSize(2)
+                    .allMatch(command -> command.contains("10.0.0.10") && command.contains("dev " + step.getKey()));
+        }
     }
 
     @Test
