@@ -92,9 +92,8 @@ final class HealthProbe {
     }
 
     private void overHttp2(boolean grpc) {
-        HttpClient client = network.call(vertx -> Upstream.clientBuilder(
-                        vertx, check.protocol() == Protocol.HTTPS, true, Network.CONNECT_TIMEOUT_MILLIS)
-                .build());
+        HttpClient client = network.call(
+                new TargetClient(check.protocol() == Protocol.HTTPS, true, Network.CONNECT_TIMEOUT_MILLIS)::create);
         result.future().onComplete(_ -> client.close());
         network.call(_ -> client.request(grpc ? HttpMethod.POST : HttpMethod.GET, port, address, path()))
                 .compose(request -> {

@@ -3,12 +3,16 @@ package io.gantry.worker.balancer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Opens sockets in one network namespace, and runs their events on the balancer's event loop. */
 final class Network {
@@ -16,6 +20,7 @@ final class Network {
 
     private final ContextInternal context;
     private final NetClient client;
+    private final Map<TargetClient, HttpClientAgent> httpClients = new HashMap<>();
 
     Network(ContextInternal context) {
         this.context = context;
@@ -56,7 +61,14 @@ final class Network {
         });
     }
 
-    Future<Void> close() {
-        return client.close();
+    /** The client that all targets of a kind share. */
+    HttpClientAgent shared(TargetClient kind) {
+        return httpClients.computeIfAbsent(kind, _ -> call(kind::create));
+    }
+
+    Future<?> close() {
+        return Future.join(Stream.concat(
+                        Stream.of(client.close()), httpClients.values().stream().map(HttpClientAgent::close))
+                .toList());
     }
 }

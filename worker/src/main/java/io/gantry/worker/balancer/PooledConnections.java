@@ -1,6 +1,7 @@
 package io.gantry.worker.balancer;
 
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.impl.http1.Http1ClientConnection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -43,15 +44,15 @@ final class PooledConnections {
 
     void closeIdleAt(long millis) {
         uses.entrySet().stream()
-                .filter(each -> each.getValue().requests == 0
-                        && millis - each.getValue().releasedMillis
-                                >= each.getValue().frontend.settings().idleMillis())
+                .filter(each -> each.getValue().requests == 0 && isExpired(each.getKey(), each.getValue(), millis))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(connection -> {
-                    connection.close();
-                    // An orderly close waits for output that the target may never read.
-                    Sockets.abort(Sockets.channel(connection));
-                });
+                .forEach(Sockets::closeNow);
+    }
+
+    /** An HTTP/1 connection also expires after the timeout that its target has announced. */
+    private static boolean isExpired(HttpConnection connection, Use use, long millis) {
+        return millis - use.releasedMillis >= use.frontend.settings().idleMillis()
+                || (connection instanceof Http1ClientConnection http1 && !http1.isValid());
     }
 }

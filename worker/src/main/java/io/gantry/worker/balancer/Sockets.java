@@ -110,6 +110,12 @@ final class Sockets {
         }
     }
 
+    /** Sends what the socket takes of an orderly close, and waits for nothing. */
+    static void closeNow(HttpConnection connection) {
+        connection.close();
+        abort(channel(connection));
+    }
+
     /** Closes with a reset, which the peer cannot take for the end of the data. */
     static void reset(Channel channel) {
         if (channel.isOpen()) {

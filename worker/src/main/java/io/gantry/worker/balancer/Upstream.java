@@ -10,16 +10,9 @@ import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import io.gantry.worker.balancer.core.Uris;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientBuilder;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.PoolOptions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One registered target: its health, its pooled connections and the traffic under way. */
 final class Upstream implements TargetChoice.Candidate {
-    private static final int MAX_CONNECTIONS = 16_384;
-    private static final int MAX_RESPONSE_HEADER_BYTES = 32 * 1024;
-    private static final int POOLED_IDLE_SECONDS = 60;
-
     /** A request, connection or flow that uses a target. */
     interface User {
         void abort();
@@ -46,7 +35,8 @@ final class Upstream implements TargetChoice.Candidate {
     private final boolean http2;
     private final Set<User> users = new HashSet<>();
 
-    private @Nullable HttpClientAgent client;
+    private @Nullable Http1Pool http1Pool;
+    private @Nullable HttpClientAgent http2Pool;
     private boolean removed;
 
     Upstream(Target target, TargetGroupConfig group, Network network) {
@@ -64,52 +54,24 @@ final class Upstream implements TargetChoice.Candidate {
         return "HTTP2".equals(group.protocolVersion()) || "GRPC".equals(group.protocolVersion());
     }
 
-    static HttpClientBuilder clientBuilder(Vertx vertx, boolean tls, boolean http2, int connectTimeoutMillis) {
-        HttpClientOptions options = clientOptions(tls, http2).setConnectTimeout(connectTimeoutMillis);
-        return vertx.httpClientBuilder().with(options).withConnectHandler(connection -> prepare(connection, options));
-    }
-
-    private static void prepare(HttpConnection connection, HttpClientOptions options) {
-        connection.exceptionHandler(Sockets::logFailure);
-        // A target may respond and close during an upload; its response is read after the failed
-        // write.
-        Sockets.channel(connection).config().setAutoClose(false);
-        Sockets.acceptBareLineFeeds(connection, options);
-        InterimResponses.install(Sockets.channel(connection));
-    }
-
-    private static HttpClientOptions clientOptions(boolean tls, boolean http2) {
-        return new HttpClientOptions()
-                .setProtocolVersion(http2 ? HttpVersion.HTTP_2 : HttpVersion.HTTP_1_1)
-                .setHttp2ClearTextUpgrade(false)
-                .setSsl(tls)
-                .setUseAlpn(tls && http2)
-                .setTrustAll(true)
-                .setVerifyHost(false)
-                .setKeepAliveTimeout(POOLED_IDLE_SECONDS)
-
-                // Streams have their own windows. Netty holds back all of them once one has more to
-                // send than this.
-                .setHttp2ConnectionWindowSize(1 << 30)
-                .setHttp2MultiplexingLimit(HttpFrontend.MAX_STREAMS)
-                .setInitialSettings(
-                        new Http2Settings().setPushEnabled(false).setMaxHeaderListSize(HttpFrontend.MAX_HEADER_BYTES))
-                .setMaxChunkSize(64 * 1024)
-                .setMaxHeaderSize(MAX_RESPONSE_HEADER_BYTES);
-    }
-
     /** Takes a pooled connection or makes one; nothing is sent yet. */
     Future<HttpClientRequest> request(HttpMethod method, String uri) {
-        return network.call(vertx -> {
-            if (client == null) {
-                client = clientBuilder(vertx, tls, http2, connectTimeoutMillis)
-                        .with(new PoolOptions()
-                                .setHttp1MaxSize(http2 ? 128 : MAX_CONNECTIONS)
-                                .setHttp2MaxSize(128))
-                        .build();
-            }
-            return client.request(method, target.port(), target.address(), http2 ? uri : Uris.forUtf8Encoder(uri));
-        });
+        if (http2) {
+            return network.call(vertx -> {
+                if (http2Pool == null) {
+                    http2Pool = client().create(vertx);
+                }
+                return http2Pool.request(method, target.port(), target.address(), uri);
+            });
+        }
+        if (http1Pool == null) {
+            http1Pool = new Http1Pool(() -> client().connect(network, target.address(), target.port()));
+        }
+        return http1Pool.request(method, Uris.forUtf8Encoder(uri));
+    }
+
+    private TargetClient client() {
+        return new TargetClient(tls, http2, connectTimeoutMillis);
     }
 
     void acquire(User user) {
@@ -132,9 +94,15 @@ final class Upstream implements TargetChoice.Candidate {
     }
 
     private void closeIfUnused() {
-        if (removed && users.isEmpty() && client != null) {
-            client.close();
-            client = null;
+        if (!removed || !users.isEmpty()) {
+            return;
+        }
+        if (http1Pool != null) {
+            http1Pool.close();
+        }
+        if (http2Pool != null) {
+            http2Pool.close();
+            http2Pool = null;
         }
     }
 

@@ -207,6 +207,23 @@ final class ConnectionEndTest {
     }
 
     @Test
+    void aPooledConnectionEndsWithTheTimeoutThatItsTargetAnnounces() throws IOException {
+        begin(Protocol.HTTP, GET);
+        write(target, "HTTP/1.1 200 OK|Keep-Alive: timeout=1|Content-Length: 0||");
+        readHead(client);
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void aPooledConnectionEndsWhenItsTargetIsRemoved() throws IOException {
+        begin(Protocol.HTTP, GET);
+        balancer.serve();
+        write(target, EMPTY);
+        assertThat(readHead(client)).isEqualTo("200 OK");
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
     void anUpgradedConnectionCanBeHalfClosed() throws IOException {
         begin(Protocol.HTTP, "POST / HTTP/1.1|Host: a|Connection: Upgrade|Upgrade: tcp||");
         write(target, "HTTP/1.1 101 OK|Connection: Upgrade|Upgrade: tcp||first ");
