@@ -43,7 +43,7 @@ abstract class BalancedSite {
     String front;
     String listener;
     private String vpc;
-    private String address;
+    String address;
 
     /** The tasks admit only the balancer's security group. */
     LoadBalancer create(String region, String controller) throws Exception {
@@ -51,6 +51,11 @@ abstract class BalancedSite {
         ecs = shared.client(EcsClient.builder(), 1, region);
         ec2 = shared.client(Ec2Client.builder(), 1, region);
         elb = shared.client(ElasticLoadBalancingV2Client.builder(), 1, region);
+        return create(controller);
+    }
+
+    /** The same, with clients that the caller has set. */
+    LoadBalancer create(String controller) {
 
         List<Subnet> all = ec2.describeSubnets().subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).limit(2).toList();
@@ -91,16 +96,25 @@ abstract class BalancedSite {
     }
 
     String register(String version) {
+        return register(NAME, version, "");
+    }
+
+    /** The shell commands of {@code setUp} run before the web server. */
+    String register(String family, String version, String setUp) {
         String script =
-                "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
-                        .formatted(version);
+                "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; %s $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
+                        .formatted(version, setUp);
         ContainerDefinition web = ContainerDefinition.builder()
                 .name("web")
                 .image(SharedInstallation.IMAGE)
                 .command("/bin/busybox", "sh", "-c", script)
-                .portMappings(PortMapping.builder().containerPort(8080).build())
+                .portMappings(PortMapping.builder()
+                        .name("http")
+                        .appProtocol("http")
+                        .containerPort(8080)
+                        .build())
                 .build();
-        return ecs.registerTaskDefinition(r -> r.family(NAME)
+        return ecs.registerTaskDefinition(r -> r.family(family)
                         .networkMode("awsvpc")
                         .requiresCompatibilitiesWithStrings("FARGATE")
                         .cpu("256")

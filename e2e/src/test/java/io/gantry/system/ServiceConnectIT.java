@@ -23,6 +23,9 @@ import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.ServiceConnectService;
 import software.amazon.awssdk.services.ecs.model.Task;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A container calls other services by their aliases, through deployments and restarts. */
 @Tag("services")
@@ -67,6 +70,7 @@ final class ServiceConnectIT {
 
             assertThat(inFront("$b wget -qO- http://localhost/")).isEqualTo("self");
             assertThat(inFront("$b wget -qO- http://back:81/")).contains("refused");
+            assertThat(workers()).anyMatch(this::hasProxy);
             aNewServiceBecomesVisible();
             gantry("kill", "w1", "w2");
             gantry("up");
@@ -86,11 +90,7 @@ final class ServiceConnectIT {
         Await.PROCESSES.until(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
-        Await.PROCESSES.until(
-                "the proxies' removal",
-                () -> workers()
-                        .noneMatch(worker ->
-                                mentions(worker.resolve("data-plane/desired.json"), ":task/" + cluster + '/')));
+        Await.PROCESSES.until("the proxies' removal", () -> workers().noneMatch(this::hasProxy));
     }
 
     @Test
@@ -393,11 +393,29 @@ final class ServiceConnectIT {
         assertThat(result.code()).as(result.output()).isZero();
     }
 
-    private static boolean mentions(Path file, String text) {
+    /** Whether the desired state of a worker's data plane, a log of JSON merge patches, has a task of the cluster. */
+    private boolean hasProxy(Path worker) {
         try {
-            return Files.readString(file).contains(text);
+            ObjectNode state = JsonMapper.shared().createObjectNode();
+            Files.readAllLines(worker.resolve("data-plane/desired.log")).stream()
+                    .skip(2)
+                    .filter(line -> line.endsWith("}"))
+                    .forEach(line -> merge(state, JsonMapper.shared().readTree(line)));
+            return state.toString().contains(":task/" + cluster + '/');
         } catch (IOException absent) {
             return false;
         }
+    }
+
+    private static void merge(ObjectNode state, JsonNode patch) {
+        patch.forEachEntry((name, value) -> {
+            if (value.isNull()) {
+                state.remove(name);
+            } else if (value.isObject()) {
+                merge(state.withObjectProperty(name), value);
+            } else {
+                state.set(name, value);
+            }
+        });
     }
 }

@@ -384,7 +384,7 @@ public sealed interface AcsMessage {
     /**
      * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker has tasks or balancer
      * nodes, and of those nodes. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
-     * acknowledged.
+     * acknowledged. A worker that accepts patches gets it as {@link GantryNetworkPatchMessage}s.
      *
      * @param sequence the number of the last command of the state that it was rendered from
      */

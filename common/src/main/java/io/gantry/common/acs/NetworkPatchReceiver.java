@@ -7,12 +7,16 @@ import io.gantry.common.patch.Digest;
 import io.gantry.common.patch.MergePatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles a worker's desired networks from the patches of one session. After a gap, a malformed piece or a wrong
  * digest it keeps the last state and asks for a whole one.
  */
 public final class NetworkPatchReceiver {
+    private static final Logger log = LoggerFactory.getLogger(NetworkPatchReceiver.class);
+
     private final Consumer<GantryNetworkMessage> states;
     private final Consumer<GantryNetworkResetRequest> requests;
     private long number;
@@ -27,6 +31,9 @@ public final class NetworkPatchReceiver {
     /** False if the digest of a whole state was wrong, which means that the node knows more members. */
     private boolean comparable;
 
+    /** Whether the rest of a whole state that cannot be read is still arriving. */
+    private boolean skipping;
+
     public NetworkPatchReceiver(Consumer<GantryNetworkMessage> states, Consumer<GantryNetworkResetRequest> requests) {
         this.states = states;
         this.requests = requests;
@@ -39,10 +46,22 @@ public final class NetworkPatchReceiver {
         if (message.reset()) {
             complete = null;
             partial = null;
+        } else if (skipping) {
+            skipping = message.digest() == null;
+            return;
         }
+
         boolean follows = message.reset() || (partial != null && message.number() == number + 1);
         GantryNetworkMessage next = follows ? apply(message.piece()) : null;
         Long expected = message.digest();
+        skipping = false;
+        if (follows && next == null && complete == null) {
+            // The same state would fail again, so only the next change leads to a request.
+            log.atError().log("the control plane's networks cannot be read; upgrade this worker");
+            partial = null;
+            skipping = expected == null;
+            return;
+        }
         if (next == null || (expected != null && !validate(next, expected))) {
             partial = null;
             requests.accept(new GantryNetworkResetRequest(message.number()));
@@ -68,6 +87,11 @@ public final class NetworkPatchReceiver {
     private boolean validate(GantryNetworkMessage next, long expected) {
         if (complete == null) {
             comparable = Digest.of(next) == expected;
+            if (!comparable) {
+                log.atWarn()
+                        .log(
+                                "the digest of the networks differs, as with a newer node; later digests are not compared");
+            }
             return true;
         }
         return !comparable || digest + MergePatch.between(complete, next).digestChange() == expected;

@@ -19,4 +19,16 @@ public record BalancerNode(
 
     /** Replaces port 80 in the listeners that Gantry creates for workers without root. */
     public static final int UNPRIVILEGED_HTTP_PORT = 8780;
+
+    /**
+     * Its id and certificates. A file of changes is written anew when they differ, so that no old private key stays in
+     * it.
+     */
+    public List<Object> identity() {
+        return List.of(
+                id,
+                config.listeners().stream()
+                        .map(BalancerConfig.Listener::certificates)
+                        .toList());
+    }
 }

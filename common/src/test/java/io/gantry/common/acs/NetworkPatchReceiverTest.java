@@ -45,4 +45,17 @@ class NetworkPatchReceiverTest {
         assertThat(applied).containsExactly(1, 2);
         assertThat(requests).isEmpty();
     }
+
+    @Test
+    void aWholeStateThatCannotBeReadIsRequestedAgainOnlyAfterAChange() {
+        receiver.received(new GantryNetworkPatchMessage(1, true, "{", null, 0));
+        receive(2, false, 2, 2);
+        assertThat(requests).isEmpty();
+
+        receive(3, false, 3, 3);
+        receive(4, true, 4, 4);
+
+        assertThat(requests).containsExactly(3L);
+        assertThat(applied).containsExactly(4);
+    }
 }

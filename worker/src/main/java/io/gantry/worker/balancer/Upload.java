@@ -141,7 +141,12 @@ final class Upload {
 
     /** Ends the exchange to make room for other uploads. */
     void reject() {
-        exchange.reject(503);
+        if (exchange.response.ended()) {
+            // The connection may already carry the next request.
+            exchange.abort();
+        } else {
+            exchange.reject(503);
+        }
         close();
     }
 

@@ -269,9 +269,18 @@ public final class BalancerHost implements AutoCloseable {
         reports.accept(new GantryBalancerMessage(all));
     }
 
-    /** Leaves the process running. */
+    /** Leaves the process running, with a whole state that a worker of an older release can take over. */
     @Override
     public void close() {
         loop.close();
+        try {
+            StateFile<Desired> file = files().desiredFile();
+            Desired latest = file.read();
+            if (latest != null && file.wasLogged()) {
+                file.writeWhole(latest);
+            }
+        } catch (IOException failure) {
+            log.atWarn().addKeyValue("error", failure.toString()).log("whole desired state not written");
+        }
     }
 }

@@ -144,13 +144,14 @@ record DataPlaneFiles(Path directory) {
         return directory.resolve("desired.log");
     }
 
-    /** Private keys do not stay on the disk after their balancer has left. */
     StateFile<Desired> desiredFile() {
         return new StateFile<>(
                 desired(),
                 desiredLog(),
                 Desired.class,
-                state -> state.nodes().stream().map(wired -> wired.node().id()).toList());
+                state -> state.nodes().stream()
+                        .map(wired -> wired.node().identity())
+                        .toList());
     }
 
     Path status() {

@@ -29,7 +29,7 @@ final class StoredNetworks {
     private final Path file;
     private final String bootId;
     private final PatchLog.Writer<GantryNetworkMessage> writer;
-    private List<String> balancerNodes = List.of();
+    private List<?> balancerNodes = List.of();
 
     StoredNetworks(Path file, String bootId) {
         this.file = file;
@@ -38,9 +38,9 @@ final class StoredNetworks {
     }
 
     void write(GantryNetworkMessage message) {
-        List<String> ids = message.balancers().stream().map(BalancerNode::id).toList();
+        List<?> ids = message.balancers().stream().map(BalancerNode::identity).toList();
         try {
-            // Private keys do not stay on the disk after their balancer has left.
+
             if (!ids.equals(balancerNodes) || !writer.append(message)) {
                 writer.rewrite(bootId, message);
             }

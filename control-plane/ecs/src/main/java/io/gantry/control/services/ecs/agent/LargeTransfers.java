@@ -1,11 +1,14 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
-import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets sessions send large states one at a time, each in a task of its own, and only while the earlier ones leave the
@@ -16,11 +19,19 @@ final class LargeTransfers {
     static final long MAX_QUEUED_BYTES = 32 << 20;
     private static final Duration POLL = Duration.ofMillis(10);
 
+    /** After this time, a transfer that makes others wait loses its session. */
+    private static final Duration MAX_TRANSFER = Duration.ofSeconds(20);
+
+    private static final Logger log = LoggerFactory.getLogger(LargeTransfers.class);
+
+    private final Clock clock;
     private final Timers timers;
     private final SequencedSet<WorkerSession> waiting = new LinkedHashSet<>();
-    private final Set<WorkerSession> sending = new HashSet<>();
+    /** When each transfer began, the oldest first. */
+    private final SequencedMap<WorkerSession, Long> sending = new LinkedHashMap<>();
 
-    LargeTransfers(Timers timers) {
+    LargeTransfers(Clock clock, Timers timers) {
+        this.clock = clock;
         this.timers = timers;
     }
 
@@ -36,13 +47,21 @@ final class LargeTransfers {
     }
 
     private void next() {
-        sending.removeIf(session -> session.isClosed() || session.queuedBytes() == 0);
-        if (sending.stream().mapToLong(WorkerSession::queuedBytes).sum() > MAX_QUEUED_BYTES) {
+        sending.keySet().removeIf(session -> session.isClosed() || session.queuedBytes() == 0);
+        if (sending.keySet().stream().mapToLong(WorkerSession::queuedBytes).sum() > MAX_QUEUED_BYTES) {
+            var oldest = sending.firstEntry();
+            if (clock.nanoTime() - oldest.getValue() > MAX_TRANSFER.toNanos()) {
+                log.atWarn()
+                        .addKeyValue("worker", oldest.getKey().worker())
+                        .addKeyValue("waiting", waiting.size())
+                        .log("a worker reads its networks too slowly while others wait for theirs");
+                oldest.getKey().close("the agent reads its networks too slowly");
+            }
             timers.after(POLL, this::next);
             return;
         }
         WorkerSession session = waiting.removeFirst();
-        sending.add(session);
+        sending.putLast(session, clock.nanoTime());
         try {
             session.reconcileLarge();
         } finally {

@@ -55,6 +55,6 @@ final class ZoneBudget {
 
     /** The size of a zone or a record set in a message. */
     static long bytes(Record value) {
-        return AcsJson.mapper().writeValueAsBytes(value).length + 1;
+        return AcsJson.mapper().writeValueAsBytes(value).length + 1L;
     }
 }

@@ -141,6 +141,8 @@ public final class ZoneCache {
                         .addKeyValue("account", each.use().account())
                         .addKeyValue("zone", zone.name())
                         .log("a zone exceeds the DNS budget of a worker, which serves it without records");
+            } else if (!empty) {
+                emptied.remove(each.use().key());
             }
             zones.put(each.use().key(), empty ? new Zone(zone.name(), List.of()) : zone);
         }

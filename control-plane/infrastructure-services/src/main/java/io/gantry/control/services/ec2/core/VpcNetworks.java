@@ -1,6 +1,5 @@
 package io.gantry.control.services.ec2.core;
 
-import io.gantry.common.check.Check;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.resource.Resource;
@@ -44,13 +43,20 @@ public final class VpcNetworks {
         return INPUTS.stream().anyMatch(type -> after.differsFrom(before, type.table()));
     }
 
-    /** The interfaces that were added, changed or removed; a removed one as it was. */
+    /** The interfaces that were added, changed or removed. One that has left its VPC is also listed as it was. */
     public static List<TaskInterface> changedInterfaces(View before, View after) {
         var old = before.get(Ec2State.INTERFACES.table());
         var changed = new ArrayList<TaskInterface>();
-        after.get(Ec2State.INTERFACES.table())
-                .forEachChange(
-                        old, (id, row) -> changed.add((row == null ? Check.present(old.get(id), id) : row).model()));
+        after.get(Ec2State.INTERFACES.table()).forEachChange(old, (id, row) -> {
+            Resource<TaskInterface> was = old.get(id);
+            if (was != null
+                    && (row == null || !row.model().vpcId().equals(was.model().vpcId()))) {
+                changed.add(was.model());
+            }
+            if (row != null) {
+                changed.add(row.model());
+            }
+        });
         return changed;
     }
 

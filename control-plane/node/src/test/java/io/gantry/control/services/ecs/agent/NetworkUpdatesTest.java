@@ -10,10 +10,13 @@ import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.Command.SetPolicy;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.elb.ElbFixture;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -49,6 +52,9 @@ final class NetworkUpdatesTest {
     private final List<FakeNetworkWorker> workers = new ArrayList<>();
     private final List<String> groups = new ArrayList<>();
     private final Set<String> seen = new TreeSet<>();
+    private String balancer;
+    private String gateway;
+    private boolean routed;
     private String zone;
     private String manual;
     private String peerVpc;
@@ -87,9 +93,9 @@ final class NetworkUpdatesTest {
             workers.add(new FakeNetworkWorker(node, i, i != 2));
             workers.getLast().connect(nodes.get(i % 2));
         }
-        String balancer = fixture.balancer("web", "application");
+        balancer = fixture.balancer("web", "application");
         for (int i = 0; i < SERVICES; i++) {
-            createService(i, namespace, balancer);
+            createService(i, namespace);
         }
         ecs.createService(r -> r.serviceName("bridged")
                 .taskDefinition("bridged")
@@ -114,7 +120,8 @@ final class NetworkUpdatesTest {
                 .taskDefinition("web")
                 .launchType("FARGATE")
                 .desiredCount(0)
-                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(peerSubnet))));
+                .networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(peerSubnet)))
+                .serviceConnectConfiguration(serving("peer")));
         pass(2_000);
     }
 
@@ -135,7 +142,7 @@ final class NetworkUpdatesTest {
                 .build();
     }
 
-    private void createService(int number, String namespace, String balancer) {
+    private void createService(int number, String namespace) {
         String name = "s" + number;
         String targets = fixture.group(name);
         fixture.elb.modifyTargetGroupAttributes(r -> r.targetGroupArn(targets)
@@ -167,7 +174,7 @@ final class NetworkUpdatesTest {
     private void change(Random random) {
         String service = "s" + random.nextInt(SERVICES);
         int number = ++counter;
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(19)) {
             case 0 -> ecs.updateService(r -> r.service(service).forceNewDeployment(true));
             case 1 ->
                 ecs.listTasks(r -> r.serviceName(service)).taskArns().stream()
@@ -201,6 +208,24 @@ final class NetworkUpdatesTest {
             case 8 -> ecs.updateService(r -> r.service("bridged").desiredCount(random.nextInt(3)));
             case 9 -> ecs.updateService(r -> r.service("peer").desiredCount(random.nextInt(3)));
             case 10 -> togglePeering();
+            case 13 -> toggleGateway();
+            case 14 ->
+                fixture.elb.createListener(r -> r.loadBalancerArn(balancer)
+                        .protocol("HTTP")
+                        .port(1_000 + number)
+                        .defaultActions(a -> a.type("fixed-response").fixedResponseConfig(f -> f.statusCode("200"))));
+            case 15 ->
+                node.submit(new BalancerNodes.ReportNode(
+                        pick(
+                                        node.log
+                                                .state()
+                                                .get(BalancerNodes.PLACEMENTS, balancer)
+                                                .nodes(),
+                                        random)
+                                .id(),
+                        random.nextBoolean() ? null : "port in use",
+                        List.of(),
+                        List.of()));
             case 11 ->
                 node.submit(new Targets.ReportHealth(node.log
                         .state()
@@ -217,6 +242,31 @@ final class NetworkUpdatesTest {
                                                 .enabled(false)
                                                 .build()));
             default -> ecs.updateService(r -> r.service(service).desiredCount(random.nextInt(5)));
+        }
+    }
+
+    /** Lets tasks reach the internet, or not. */
+    private void toggleGateway() {
+        String table = ec2.describeRouteTables(
+                        r -> r.filters(f -> f.name("vpc-id").values(fixture.vpc)))
+                .routeTables()
+                .getFirst()
+                .routeTableId();
+        if (gateway == null) {
+            String subnet = fixture.subnets.getFirst();
+            String address = ec2.allocateAddress().allocationId();
+            gateway = ec2.createNatGateway(r -> r.subnetId(subnet).allocationId(address))
+                    .natGateway()
+                    .natGatewayId();
+            String internet = ec2.createInternetGateway().internetGateway().internetGatewayId();
+            ec2.attachInternetGateway(r -> r.internetGatewayId(internet).vpcId(fixture.vpc));
+        }
+        routed = !routed;
+        if (routed) {
+            ec2.createRoute(
+                    r -> r.routeTableId(table).destinationCidrBlock("0.0.0.0/0").natGatewayId(gateway));
+        } else {
+            ec2.deleteRoute(r -> r.routeTableId(table).destinationCidrBlock("0.0.0.0/0"));
         }
     }
 
@@ -287,6 +337,28 @@ final class NetworkUpdatesTest {
         assertThat(faulty).allMatch(worker -> worker.resetRequests > 0);
     }
 
+    @Test
+    void theProxyOfABridgeTaskLeavesTheVpcThatHasNoServersLeft() {
+        ecs.updateService(r -> r.service("bridged").desiredCount(2));
+        ecs.updateService(r -> r.service("peer").desiredCount(6));
+        pass(10_000);
+        String task = ecs.listTasks(r -> r.serviceName("bridged"))
+                .taskArns()
+                .getFirst()
+                .replaceFirst(".*/", "");
+        var vpcs = new HashSet<String>();
+        for (List<String> stopped : List.of(List.of("peer"), List.of("s0", "s2"))) {
+            Stream.of("peer", "s2")
+                    .forEach(name -> ecs.updateService(r -> r.service(name).desiredCount(6)));
+            pass(10_000);
+            stopped.forEach(name -> ecs.updateService(r -> r.service(name).desiredCount(0)));
+            pass(60_000);
+            vpcs.add(TaskInterfaces.of(node.log.state(), task).vpcId());
+            workers.forEach(worker -> assertCurrent(worker, "without " + stopped));
+        }
+        assertThat(vpcs).containsExactlyInAnyOrder(fixture.vpc, peerVpc);
+    }
+
     private long charsForOneMoreTask(int before) {
         ecs.updateService(r -> r.service("peer").desiredCount(before));
         pass(120_000);
@@ -312,7 +384,15 @@ final class NetworkUpdatesTest {
             worker.connect(nodes.getFirst());
         }
         pass(1_000);
-        assertThat(workers).filteredOn(worker -> worker.networks != null).hasSize(1);
+        List<FakeNetworkWorker> first =
+                workers.stream().filter(worker -> worker.networks != null).toList();
+        assertThat(first).hasSize(1);
+        pass(21_000);
+        assertThat(first.getFirst().session.isClosed())
+                .as("a worker that keeps others waiting")
+                .isTrue();
+        assertThat(workers).filteredOn(worker -> worker.networks != null).hasSize(2);
+        first.getFirst().connect(nodes.getFirst());
         for (FakeNetworkWorker worker : workers) {
             worker.stalled = false;
             worker.queuedBytes = 0;
