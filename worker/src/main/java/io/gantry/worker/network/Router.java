@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -21,6 +22,10 @@ import tools.jackson.databind.JsonNode;
 /** The router namespace of one VPC on this worker. Its state is in the kernel and outlives the worker. */
 final class Router {
     private static final Pattern MTU = Pattern.compile(" mtu ([0-9]+) ");
+    private static final Pattern FLOW_SOURCE = Pattern.compile(" src=([0-9.]+)");
+
+    /** For more new addresses, one listing of the flows is cheaper than two programs for each address. */
+    private static final int MAX_UNLISTED_ADDRESSES = 4;
 
     private final Shell inside;
     private final Uplink uplink;
@@ -151,9 +156,8 @@ final class Router {
         }
         inside.delete(RouteCommands.removeStale(change));
         applyRules(view, change);
-        List<Interface> missing = RouteCommands.missingRemote(change);
         if (!unused) {
-            for (Interface eni : missing) {
+            for (Interface eni : mayHaveFlows(RouteCommands.missingRemote(change))) {
                 deleteFlows(eni);
             }
         }
@@ -295,6 +299,18 @@ final class Router {
             task.enable("ipv4/conf/eth0/route_localnet");
         }
         task.batch("ip", RouteCommands.configureTask(eni, loopbackBalancers));
+    }
+
+    private List<Interface> mayHaveFlows(List<Interface> added) throws IOException {
+        if (added.size() <= MAX_UNLISTED_ADDRESSES) {
+            return added;
+        }
+        Set<String> sources = FLOW_SOURCE
+                .matcher(inside.run("", "conntrack", "-L"))
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
+        return added.stream().filter(eni -> sources.contains(eni.privateIp())).toList();
     }
 
     /** Flows of an address's previous owner would bypass the security groups of the new one. */

@@ -14,6 +14,7 @@ import io.gantry.common.model.VpcNetwork.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -215,6 +216,30 @@ class DataPlaneTest {
 
     @Test
     @Order(Order.DEFAULT + 4)
+    void aBurstOfInterfacesDeletesOnlyTheFlowsOfReusedAddresses() throws Exception {
+        assertThat(bed.call("client", "tcp:10.0.1.17:80")).isEqualTo("moved 10.0.1.10");
+        assertThat(bed.call("web", "tcp:10.0.1.11:5432")).isEqualTo("near 10.0.1.12");
+        assertThat(bed.call("client", "tcp:10.0.1.13:80")).isEqualTo("sibling 10.0.1.10");
+        Shell router = Shell.in(new NetworkNames(Tunnel.parse(W1).port()).router(A));
+        assertThat(router.run("", "conntrack", "-L")).contains("=10.0.1.17 ", "=10.0.1.12 ", "=10.0.1.13 ");
+
+        List<Interface> tasks = new ArrayList<>(TASKS);
+        tasks.removeIf(eni -> List.of("any", "web").contains(eni.task()));
+        IntStream.concat(IntStream.of(12, 17), IntStream.range(100, 200))
+                .forEach(host -> tasks.add(eni("new" + host, W3, "10.0.1." + host, null, true, "web")));
+        assertThat(bed.worker(W1)
+                        .reconcile(
+                                List.of(IndexedVpc.of(vpc(101, tasks, GROUPS))),
+                                new HostRules.Services(Testbed.ENDPOINT_PORT, "192.0.2.100")))
+                .isEmpty();
+
+        assertThat(router.run("", "conntrack", "-L"))
+                .contains("=10.0.1.13 ")
+                .doesNotContain("=10.0.1.17 ", "=10.0.1.12 ");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 5)
     void workersWithLoopbackTunnelsReachEachOther() throws Exception {
         bed.apply(vpc(
                 103,
@@ -229,7 +254,7 @@ class DataPlaneTest {
     }
 
     @Test
-    @Order(Order.DEFAULT + 5)
+    @Order(Order.DEFAULT + 6)
     void nothingIsLeftAfterTheLastTask() throws Exception {
         Shell host = bed.shell("h2");
         assertThat(host.run("", "ip", "neigh", "show", "proxy")).contains("192.0.2.212");
