@@ -61,7 +61,7 @@ record SessionContext(
                 new RoleValidator(replica, strictRoles),
                 new VolumeRights(replica, clock, strictRoles),
                 new NetworkRenderer(certificates),
-                new LargeTransfers(clock, timers),
+                new LargeTransfers(replica, clock, timers),
                 new HashMap<>(),
                 commands,
                 new CopyOnWriteArrayList<>());

@@ -201,8 +201,8 @@ public final class WorkerSession {
     }
 
     /** The same when it is the session's turn among the {@link LargeTransfers}. */
-    void reconcileLarge() {
-        reconcile(context.root().state(), true);
+    void reconcileLarge(State root) {
+        reconcile(root, true);
     }
 
     long queuedBytes() {

@@ -46,6 +46,9 @@ final class FakeNetworkWorker {
 
     long queuedBytes;
 
+    /** Runs while the node sends it any message. */
+    Runnable onSend = () -> {};
+
     private final TestNode node;
     private final boolean patches;
     private final Set<String> running = new HashSet<>();
@@ -121,6 +124,7 @@ final class FakeNetworkWorker {
 
         @Override
         public void send(AcsMessage message) {
+            onSend.run();
             String frame = AcsCodec.encode(message);
             queuedBytes += stalled ? LargeTransfers.MAX_QUEUED_BYTES / 2 : 0;
             switch (AcsCodec.decode(frame)) {

@@ -400,4 +400,19 @@ final class NetworkUpdatesTest {
         pass(1_000);
         workers.forEach(worker -> assertCurrent(worker, "after its turn"));
     }
+
+    @Test
+    void waitingWorkersGetOneStateWhileCommandsAreApplied() {
+        ecs.updateService(r -> r.service("peer").desiredCount(600));
+        pass(120_000);
+        for (FakeNetworkWorker worker : workers) {
+            worker.networks = null;
+            worker.onSend = () -> node.submit(new SetPolicy(node.log.state().policy()));
+            worker.connect(nodes.getFirst());
+        }
+        pass(1);
+        long first = workers.getFirst().networks.sequence();
+        assertThat(workers).allMatch(worker -> worker.networks.sequence() == first);
+        assertThat(node.log.state().sequence()).isGreaterThan(first);
+    }
 }
