@@ -338,6 +338,7 @@ final class Forwarding {
             release(sent);
         }
         if (target != null) {
+            group.requestEnded(target, responseEnded && response.getStatusCode() < 500);
             target.release(exchange);
             target = null;
         }

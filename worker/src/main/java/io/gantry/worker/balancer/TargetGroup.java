@@ -8,6 +8,7 @@ import io.gantry.common.traffic.TargetReport;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.CheckResult;
 import io.gantry.worker.balancer.core.EligibleTargets;
+import io.gantry.worker.balancer.core.ExtendedTurns;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
@@ -41,6 +42,7 @@ final class TargetGroup {
     private final Map<String, Upstream> targets = new HashMap<>();
     private final Map<Upstream, Long> checkTimers = new HashMap<>();
     private final EligibleTargets<Upstream> eligible = new EligibleTargets<>();
+    private final ExtendedTurns<Upstream> extendedTurns = new ExtendedTurns<>();
     private TargetGroupConfig config;
     private Attributes attributes;
     private TargetChoice choice;
@@ -160,6 +162,7 @@ final class TargetGroup {
     private void remove(Upstream upstream) {
         targets.remove(upstream.target.key());
         eligible.remove(upstream);
+        extendedTurns.cancel(upstream);
         balancer.report(upstream.target.key(), null);
         stopChecks(upstream);
         upstream.remove();
@@ -172,6 +175,15 @@ final class TargetGroup {
     void observe(Upstream upstream, boolean succeeded) {
         if (endpoint != null) {
             endpoint.observe(upstream, succeeded);
+        }
+    }
+
+    /** Records the end of an HTTP request. */
+    void requestEnded(Upstream upstream, boolean succeeded) {
+        if (succeeded) {
+            extendedTurns.succeeded(upstream);
+        } else {
+            extendedTurns.cancel(upstream);
         }
     }
 
@@ -206,10 +218,25 @@ final class TargetGroup {
         } else if (stickiness().equals("source_ip")) {
             return TargetChoice.bySource(eligible.all(choice), usable, clientAddress);
         }
+        long now = Balancer.nowMillis();
+        boolean extend = firstAttempt
+                && isHttp()
+                && stickiness().isEmpty()
+                && choice.algorithm().equals("round_robin");
+        Upstream continuing = extend
+                ? extendedTurns.next(usable.and(each -> each.equals(eligible.find(choice, each.token()))), now)
+                : null;
+        if (continuing != null) {
+            return continuing;
+        }
         ThreadLocalRandom random = ThreadLocalRandom.current();
         // A retry takes no turn, or a target that refuses would be first for every request.
         LongSupplier turns = firstAttempt ? () -> turn++ : new AtomicLong(random.nextInt())::incrementAndGet;
-        return choice.pick(eligible.all(choice), usable, turns, Balancer.nowMillis(), random);
+        Upstream chosen = choice.pick(eligible.all(choice), usable, turns, now, random);
+        if (extend && chosen != null) {
+            extendedTurns.begin(chosen, eligibleCount());
+        }
+        return chosen;
     }
 
     /** The type of stickiness; empty for none. */
