@@ -26,8 +26,11 @@ final class NetworkUpgradeIT extends BalancedSite {
     private static final int CALLER_PORT = 81;
     private static final String RELAY = """
             $b mkdir /site/cgi-bin
-            printf '%s\\n' '#!/bin/busybox sh' 'echo Content-Type: text/plain' echo \\
-                '/bin/busybox wget -qO- http://back/ 2>&1' >/site/cgi-bin/back
+            $b cat >/site/cgi-bin/back <<'END'
+            #!/bin/busybox sh
+            answer=$(/bin/busybox wget -qO- http://back/ 2>&1)
+            /bin/busybox printf 'Content-Length: %d\\r\\n\\r\\n%s' ${#answer} "$answer"
+            END
             $b chmod +x /site/cgi-bin/back;""";
 
     private UpgradeInstallation site;
@@ -41,7 +44,7 @@ final class NetworkUpgradeIT extends BalancedSite {
             ec2 = site.client(Ec2Client.builder(), "n1");
             elb = site.client(ElasticLoadBalancingV2Client.builder(), "n1");
             createCaller(create("ECS"));
-            Await.PROCESSES.until("an answer by both ways", () -> get().equals("one"));
+            Await.PROCESSES.value("an answer by both ways", this::get, "one"::equals);
 
             underLoad("old and new nodes, with a new worker", () -> {
                 restart("n1", "w1");
