@@ -88,6 +88,9 @@ credentials-file: /etc/gantry/credentials
 # Free addresses of the LAN for load balancers, the same on all its workers; needs keepalived.
 #balancer-range: 192.168.1.224/28
 
+# Addresses of this machine for internet-facing load balancers; PUBLIC=LOCAL behind NAT.
+#balancer-addresses: 203.0.113.5, 2001:db8::5
+
 # An address of this machine, with an optional port, at which it answers for public DNS zones.
 #dns-listener: 192.168.1.10
 

@@ -74,7 +74,7 @@ final class ProxyBench implements Callable<Integer> {
             report.add("first response after the start", "ms", List.of(Measured.millisSince(began)), List.of());
 
             var wrk = new Wrk(scratch);
-            requests(report, wrk, ours, theirs);
+            requests(report, wrk, ours, theirs); sharedPort(report, wrk, dataPlane.shared(ours), ours);
             report.add(
                     idle + " idle connections, resident memory",
                     "MiB",
@@ -107,7 +107,15 @@ final class ProxyBench implements Callable<Integer> {
         report.compare("HTTPS", contender(wrk, ours, true), contender(wrk, theirs, true));
     }
 
-    /** Compares the same process with many changing targets and with one, in turns. */
+    private void sharedPort(Report report, Wrk wrk, ProxyUnderTest shared, ProxyUnderTest own) throws Exception {
+for (boolean tls : List.of(false, true)) {
+// A second kind of channel makes the compiler start again.
+wrk.run(shared.url(tls), Duration.ofSeconds(warmUpSeconds).dividedBy(2).plusSeconds(1));
+report.compare((tls ? "HTTPS" : "HTTP") + " through a shared port, beside its own", contender(wrk, shared, tls), contender(wrk, own, tls));
+}
+}
+
+/** Compares the same process with many changing targets and with one, in turns. */
     private void deployment(Report report, Wrk wrk, ProxyUnderTest ours, DataPlane dataPlane, int targetPort)
             throws Exception {
         Contender load = contender(wrk, ours, false);

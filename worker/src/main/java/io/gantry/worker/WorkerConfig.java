@@ -125,7 +125,7 @@ public record WorkerConfig(
             "TUNNEL_PORT",
             "TUNNEL_MTU",
             "PUBLIC_RANGE",
-            "BALANCER_RANGE",
+            "BALANCER_RANGE", "BALANCER_ADDRESSES",
             "DNS_LISTENER",
             "ENGINE_AUTH_TYPE",
             "ENGINE_AUTH_DATA",

@@ -1,5 +1,7 @@
 package io.gantry.common.acs;
 
+import java.util.Map;
+
 import static java.util.Objects.requireNonNull;
 
 import io.gantry.common.dns.DnsConfig;
@@ -386,16 +388,18 @@ public sealed interface AcsMessage {
      * nodes, and of those nodes. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
      * acknowledged. A worker that accepts patches gets it as {@link GantryNetworkPatchMessage}s.
      *
+     * @param challenges the responses to ACME's HTTP challenges, by token
      * @param sequence the number of the last command of the state that it was rendered from
      */
     record GantryNetworkMessage(
             List<VpcNetwork> vpcs,
             List<BalancerNode> balancers,
             DnsConfig dns,
-            List<ServiceConnectNamespace> serviceConnect,
-            long sequence)
-            implements AcsMessage {
-        public GantryNetworkMessage {
+            List<ServiceConnectNamespace> serviceConnect, Map<String, String> challenges, long sequence) implements AcsMessage {
+public GantryNetworkMessage(List<VpcNetwork> vpcs, List<BalancerNode> balancers, DnsConfig dns, List<ServiceConnectNamespace> serviceConnect, long sequence) {
+this(vpcs, balancers, dns, serviceConnect, Map.of(), sequence); }
+
+public GantryNetworkMessage { challenges = Objects.requireNonNullElse(challenges, Map.of());
             vpcs = KeyedList.immutable(vpcs);
             balancers = KeyedList.immutable(balancers);
             dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);
@@ -403,7 +407,7 @@ public sealed interface AcsMessage {
         }
 
         public GantryNetworkMessage withSequence(long changed) {
-            return new GantryNetworkMessage(vpcs, balancers, dns, serviceConnect, changed);
+            return new GantryNetworkMessage(vpcs, balancers, dns, serviceConnect, challenges, changed);
         }
     }
 

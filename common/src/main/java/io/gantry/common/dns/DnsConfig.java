@@ -1,5 +1,7 @@
 package io.gantry.common.dns;
 
+import java.util.Objects;
+
 import io.gantry.common.patch.KeyedList;
 import java.util.List;
 
@@ -8,9 +10,10 @@ import java.util.List;
  *
  * @param vpcs those VPCs with tasks on the worker that have zones
  * @param published the zones of the authoritative listener
+ * @param checks by which that listener finds the addresses to leave out
  */
-public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> published) {
-    public static final DnsConfig NONE = new DnsConfig(List.of(), List.of(), List.of());
+public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> published, List<Check> checks) {
+    public static final DnsConfig NONE = new DnsConfig(List.of(), List.of(), List.of(), List.of());
 
     /** The attribute with the authoritative listener of a worker, {@code address:port}. */
     public static final String LISTENER_ATTRIBUTE = "gantry.dns.listener";
@@ -23,7 +26,12 @@ public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> pub
      */
     public record VpcZones(int vni, List<Integer> privateZones, List<Integer> publicZones) {}
 
-    /** The zones of one name server, in the order of their names. */
+    /** An address is healthy while it, or the local address behind it, accepts TCP connections on a port. */
+public record Check(String address, String local, int port) {}
+
+public DnsConfig { checks = Objects.requireNonNullElse(checks, List.of()); }
+
+/** The zones of one name server, in the order of their names. */
     public List<Zone> select(List<Integer> indexes) {
         return KeyedList.of(indexes.stream().map(zones::get).toList(), Zone::name);
     }

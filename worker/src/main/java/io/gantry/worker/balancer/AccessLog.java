@@ -37,7 +37,7 @@ public record AccessLog(String balancerArn, Consumer<String> lines) {
         } else {
             entry.type = request.version() == HttpVersion.HTTP_2 ? "h2" : exchange.frontend.scheme;
         }
-        entry.client = request.remoteAddress().hostAddress()
+        entry.client = Sockets.text(request.remoteAddress())
                 + ':'
                 + request.remoteAddress().port();
         HostAndPort authority = request.decoderResult().isFailure() ? null : ForwardedHeaders.authority(request);

@@ -1,5 +1,7 @@
 package io.gantry.worker.balancer;
 
+import io.vertx.core.Vertx;
+
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
@@ -49,17 +51,13 @@ final class Balancer {
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
     private List<TargetGroupConfig> applied = List.of();
-    private KeyedList<TargetReport> reported = KeyedList.empty();
+    private KeyedList<TargetReport> reported = KeyedList.empty(); private final ContextInternal context; private @Nullable Network handover;
 
     Balancer(BalancerServer.Environment environment, ContextInternal context) {
         this.environment = environment;
         host = new Network(context);
-        // A socket keeps the namespace that it was made in, so both sides can share one thread.
-        vpc = new Network(((VertxInternal) environment.vpc())
-                .contextBuilder()
-                .withEventLoop(context.nettyEventLoop())
-                .build());
-        idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
+        this.context = context; vpc = onSameThread(environment.vpc(), context);
+idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
             long now = nowMillis();
             List.copyOf(timed).forEach(each -> each.checkTimeout(now));
             pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
@@ -67,7 +65,18 @@ final class Balancer {
         });
     }
 
-    /** Monotonic and positive. */
+    /** A socket keeps the namespace that it was made in, so all sides can share one thread. */
+private static Network onSameThread(Vertx vertx, ContextInternal context) {
+return new Network(((VertxInternal) vertx).contextBuilder().withEventLoop(context.nettyEventLoop()).build());
+}
+
+/** Where listeners get the connections of shared ports. */
+Network handover(SharedPortServer server) {
+if (handover == null) { handover = onSameThread(server.vertx(), context); }
+return handover;
+}
+
+/** Monotonic and positive. */
     static long nowMillis() {
         return 1 + (System.nanoTime() - ORIGIN_NANOS) / 1_000_000;
     }
@@ -147,6 +156,6 @@ final class Balancer {
     Future<?> close() {
         environment.host().cancelTimer(idleTimer);
         groups.values().forEach(TargetGroup::close);
-        return Future.join(host.close(), vpc.close());
+        return Future.join(host.close(), vpc.close(), handover == null ? Future.succeededFuture() : handover.close());
     }
 }

@@ -137,7 +137,7 @@ final class ForwardedHeaders {
         if (settings.forwardedForMode().equals("remove")) {
             headers.remove("X-Forwarded-For");
         } else if (settings.forwardedForMode().equals("append")) {
-            String client = request.remoteAddress().hostAddress();
+            String client = Sockets.text(request.remoteAddress());
             if (settings.forwardClientPort()) {
                 client = (client.contains(":") ? "[" + client + "]" : client)
                         + ":"

@@ -1,5 +1,7 @@
 package io.gantry.worker.balancer;
 
+import java.util.function.Predicate;
+
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
@@ -53,11 +55,14 @@ final class HttpFrontend implements Frontend {
     private final ListeningSocket socket = new ListeningSocket();
     private RuleMatcher rules;
     private final Network front;
-    private HttpSettings settings;
+    
+/** Whether a host belongs to another balancer. */
+private final Predicate<String> misdirected;
+
+private HttpSettings settings;
     private boolean shuttingDown;
 
-    HttpFrontend(Balancer balancer, Network front, Listener listener, Attributes attributes) {
-        this.balancer = balancer;
+    HttpFrontend(Balancer balancer, Network front, Listener listener, Attributes attributes, Predicate<String> misdirected) { this.misdirected = misdirected; this.balancer = balancer;
         this.front = front;
         port = listener.port();
         rules = new RuleMatcher(listener.rules());
@@ -171,7 +176,10 @@ final class HttpFrontend implements Frontend {
             exchange.reject(400);
             return;
         }
-        var head = new RequestHead(
+        if (misdirected.test(authority.host())) {
+// A browser then opens a connection of its own for that name.
+exchange.reject(421); return; }
+var head = new RequestHead(
                 request.method().name(),
                 authority.host(),
                 Objects.requireNonNullElse(request.path(), ""),

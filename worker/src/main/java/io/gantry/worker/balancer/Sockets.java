@@ -1,5 +1,10 @@
 package io.gantry.worker.balancer;
 
+import java.net.InetAddress;
+import io.gantry.common.model.IpRange;
+
+import io.vertx.core.net.SocketAddress;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -41,7 +46,13 @@ final class Sockets {
         log.debug("connection failed", failure);
     }
 
-    static Channel channel(HttpConnection connection) {
+    /** The JDK writes all eight groups of an IPv6 address, and AWS does not. */
+static String text(SocketAddress peer) {
+String address = peer.hostAddress();
+return address.indexOf(':') < 0 ? address : IpRange.format(InetAddress.ofLiteral(address));
+}
+
+static Channel channel(HttpConnection connection) {
         return ((ConnectionBase) connection).channel();
     }
 

@@ -30,21 +30,21 @@ final class UdpFrontend implements Frontend {
 
     private final Balancer balancer;
     private final Network front;
-    private final DatagramSocket socket;
+    private final DatagramSocket socket; private final String balancerAddress;
     private final Map<SocketAddress, Flow> flows = new HashMap<>();
     private Listener listener;
     private int queued;
 
-    UdpFrontend(Balancer balancer, Network front, Listener listener) {
+    UdpFrontend(Balancer balancer, Network front, Listener listener, String balancerAddress) { this.balancerAddress = balancerAddress;
         this.balancer = balancer;
         this.front = front;
         this.listener = listener;
-        socket = open(front);
+        socket = open(front, balancerAddress.contains(":"));
     }
 
-    private static DatagramSocket open(Network network) {
+    private static DatagramSocket open(Network network, boolean ipv6) {
         return network.call(vertx -> vertx.createDatagramSocket(
-                new DatagramSocketOptions().setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
+                new DatagramSocketOptions().setIpV6(ipv6).setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
     }
 
     @Override
@@ -91,7 +91,7 @@ final class UdpFrontend implements Frontend {
         }
         byte[] header = group.proxyProtocol()
                 ? ProxyProtocol.relayed(
-                        true, client.hostAddress(), client.port(), balancer.environment.bindAddress(), listener.port())
+                        true, client.hostAddress(), client.port(), balancerAddress, listener.port())
                 : new byte[0];
         var flow = new Flow(client, group, target, header);
         flows.put(client, flow);
@@ -124,7 +124,7 @@ final class UdpFrontend implements Frontend {
             this.group = group;
             this.target = target;
             this.header = header;
-            outbound = open(target.network);
+            outbound = open(target.network, false);
             bound = target.network.call(_ -> outbound.listen(0, "0.0.0.0"));
         }
 

@@ -1,5 +1,7 @@
 package io.gantry.worker.dataplane;
 
+import java.util.Map;
+
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.worker.network.WiredBalancerNode;
@@ -36,7 +38,7 @@ public final class DataPlaneProcess {
             "-XX:TrimNativeHeapInterval=5000",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
-            "-Djava.net.preferIPv4Stack=true",
+            
             "-Dio.netty.jfr.enabled=false",
             "-Dio.netty.leakDetection.level=disabled",
             "-Dvertx.disableFileCaching=true",
@@ -44,7 +46,7 @@ public final class DataPlaneProcess {
 
     private final DataPlaneFiles files;
     private final StateFile<DataPlaneFiles.Desired> desired;
-    private final String classPath;
+    private final String classPath; private final boolean ipv6;
 
     /** An option on the command line that differs between builds. */
     final String build;
@@ -52,19 +54,21 @@ public final class DataPlaneProcess {
     private @Nullable Process child;
 
     /** For the worker with this data directory. */
-    public DataPlaneProcess(Path workerDirectory) {
-        this(workerDirectory, System.getProperty("java.class.path"));
-    }
+    public DataPlaneProcess(Path workerDirectory) { this(workerDirectory, false); }
+
+/** The same, with or without sockets for IPv6. */
+DataPlaneProcess(Path workerDirectory, boolean ipv6) { this(filesIn(workerDirectory), System.getProperty("java.class.path"), ipv6); }
 
     DataPlaneProcess(Path workerDirectory, String classPath) {
-        this(new DataPlaneFiles(workerDirectory.toAbsolutePath().normalize().resolve("data-plane")), classPath);
+        this(filesIn(workerDirectory), classPath);
     }
 
-    DataPlaneProcess(DataPlaneFiles files, String classPath) {
-        this.files = files;
+    DataPlaneProcess(DataPlaneFiles files, String classPath) { this(files, classPath, false); }
+
+private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) { this.ipv6 = ipv6; this.files = files;
         this.classPath = classPath;
         desired = files.desiredFile();
-        var description = new StringBuilder(Runtime.version().toString());
+        var description = new StringBuilder(Runtime.version().toString()).append(ipv6);
         for (String entry : classPath.split(File.pathSeparator, -1)) {
             var file = new File(entry);
             description.append(List.of(entry, file.length(), file.lastModified()));
@@ -73,9 +77,11 @@ public final class DataPlaneProcess {
                 + UUID.nameUUIDFromBytes(description.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The process of the worker's other directory. */
+    private static DataPlaneFiles filesIn(Path workerDirectory) { return new DataPlaneFiles(workerDirectory.toAbsolutePath().normalize().resolve("data-plane")); }
+
+/** The process of the worker's other directory. */
     DataPlaneProcess other() {
-        return new DataPlaneProcess(files.other(), classPath);
+        return new DataPlaneProcess(files.other(), classPath, ipv6);
     }
 
     /** Null if none runs. */
@@ -127,7 +133,7 @@ public final class DataPlaneProcess {
         var command = new ArrayList<String>();
         command.add("setsid");
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_OPTIONS);
+        command.addAll(JVM_OPTIONS); command.add("-Djava.net.preferIPv4Stack=" + !ipv6);
         command.addAll(cacheOptions());
         command.add(build);
         command.add("-Dgantry.log=" + files.log());
@@ -155,14 +161,13 @@ public final class DataPlaneProcess {
                 .orElse(List.of());
     }
 
-    /** Writes a desired state that has only these balancer nodes. */
-    public void desire(long sequence, List<WiredBalancerNode> nodes) throws IOException {
+    /** Writes a desired state that has only these balancer nodes, and the addresses that they may share. */
+public void desire(long sequence, List<WiredBalancerNode> nodes, List<String> addresses) throws IOException {
         desired.write(new DataPlaneFiles.Desired(
                 sequence,
                 KeyedList.of(nodes, each -> each.node().id()),
                 List.of(),
-                ServedClients.Desired.NOTHING,
-                false));
+                ServedClients.Desired.NOTHING, new ServedAddresses.Desired(addresses, false, Map.of()), false));
     }
 
     /** Ends the worker's processes, of which there are two during a replacement, and waits. */

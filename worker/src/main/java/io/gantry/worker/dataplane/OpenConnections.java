@@ -1,5 +1,8 @@
 package io.gantry.worker.dataplane;
 
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
 import io.gantry.worker.network.Shell;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -13,14 +16,14 @@ import java.util.stream.Collectors;
 
 /** Asks the kernel whether a process has clients, which works for a process of any release. */
 final class OpenConnections {
-    private static final String TABLE = "/proc/net/tcp";
+    private static final List<String> TABLES = Stream.of("/proc/net/tcp", "/proc/net/tcp6").filter(table -> Files.exists(Path.of(table))).toList();
     private static final String LISTEN = "0A";
 
-    private record Row(String port, boolean listens, String link) {
+    private record Row(int port, boolean listens, String link) {
         static Row parse(String line) {
             String[] fields = line.strip().split(" +", -1);
             return new Row(
-                    fields[1].substring(fields[1].indexOf(':') + 1),
+                    Integer.parseInt(fields[1].substring(fields[1].indexOf(':') + 1), 16),
                     fields[3].equals(LISTEN),
                     "socket:[" + fields[9] + ']');
         }
@@ -28,28 +31,30 @@ final class OpenConnections {
 
     private OpenConnections() {}
 
-    /** Whether it has a connection on a port that it listens on, in the host or these namespaces. */
-    static boolean exist(long pid, List<Path> namespaces) throws IOException {
-        Set<String> sockets = descriptors(pid);
-        if (hasClient(Files.readString(Path.of(TABLE)), sockets)) {
-            return true;
-        }
-        for (Path namespace : namespaces) {
-            if (Files.exists(namespace) && hasClient(new Shell(namespace).run("", "cat", TABLE), sockets)) {
-                return true;
-            }
-        }
-        return false;
-    }
+    /**
+ * Whether it has a connection on a port that it listens on, in the host or these namespaces.
+ *
+ * @param released the ports in the host that it has stopped listening on
+ */
+static boolean exist(long pid, List<Path> namespaces, IntPredicate released) throws IOException {
+Set<String> sockets = descriptors(pid);
+for (String table : TABLES) {
+if (hasClient(Files.readString(Path.of(table)), sockets, released)) { return true; }
+for (Path namespace : namespaces) {
+if (Files.exists(namespace) && hasClient(new Shell(namespace).run("", "cat", table), sockets, _ -> false)) { return true; }
+}
+}
+return false;
+}
 
-    private static boolean hasClient(String table, Set<String> sockets) {
-        List<Row> own = table.lines()
+private static boolean hasClient(String table, Set<String> sockets, IntPredicate released) {
+List<Row> own = table.lines()
                 .skip(1)
                 .map(Row::parse)
                 .filter(row -> sockets.contains(row.link()))
                 .toList();
-        Set<String> ports = own.stream().filter(Row::listens).map(Row::port).collect(Collectors.toSet());
-        return own.stream().anyMatch(row -> !row.listens() && ports.contains(row.port()));
+        Set<Integer> ports = own.stream().filter(Row::listens).map(Row::port).collect(Collectors.toSet());
+        return own.stream().anyMatch(row -> !row.listens() && (ports.contains(row.port()) || released.test(row.port())));
     }
 
     private static Set<String> descriptors(long pid) throws IOException {

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * translates the established connections only while one exists.
  */
 final class PortRedirects {
-    private static final Duration LIFETIME = Duration.ofSeconds(6);
-    private static final Duration RENEWAL = Duration.ofSeconds(2);
+    /** Of the renewal interval. */
+private static final int LIFETIME_FACTOR = 3;
 
-    private final Shell shell;
+private final Duration renewal;
+private final Shell shell;
     private final String table;
     private final String destination;
     private @Nullable List<BoundPort> applied;
@@ -29,10 +30,13 @@ final class PortRedirects {
      * @param namespace null for the host's
      * @param address null for all addresses of the namespace
      */
-    PortRedirects(@Nullable Path namespace, @Nullable String address) {
+    PortRedirects(@Nullable Path namespace, @Nullable String address) { this(namespace, address, Duration.ofSeconds(2)); }
+
+PortRedirects(@Nullable Path namespace, @Nullable String address, Duration renewal) { this.renewal = renewal;
+String family = address != null && address.contains(":") ? "ip6" : "ip";
         shell = new Shell(namespace);
-        table = "gantry_redirects" + (address == null ? "" : '_' + address.replace('.', '_'));
-        destination = address == null ? "fib daddr type local" : "ip daddr " + address;
+        table = family + " gantry_redirects" + (address == null ? "" : '_' + address.replaceAll("[.:]", "_"));
+        destination = address == null ? "fib daddr type local" : family + " daddr " + address;
     }
 
     /** Call it at least once a second for as long as the redirects are needed. */
@@ -41,7 +45,7 @@ final class PortRedirects {
         if (!ports.equals(applied) || (!ports.isEmpty() && now - renewAtNanos >= 0)) {
             shell.run(render(ports), "nft", "-f", "-");
             applied = ports;
-            renewAtNanos = now + RENEWAL.toNanos();
+            renewAtNanos = now + renewal.toNanos();
         }
     }
 
@@ -51,26 +55,26 @@ final class PortRedirects {
      */
     private String render(List<BoundPort> ports) {
         var script = new StringBuilder("""
-                        table ip %1$s {
+                        table %1$s {
                           set active { type inet_service; flags timeout; }
                         }
-                        flush table ip %1$s
-                        flush set ip %1$s active
-                        table ip %1$s {
+                        flush table %1$s
+                        flush set %1$s active
+                        table %1$s {
                           chain ports { }
                           chain remote { type nat hook prerouting priority -111; %2$s th dport @active jump ports; }
                           chain own { type nat hook output priority -111; %2$s th dport @active jump ports; }
                         }
                         """.formatted(table, destination));
         for (BoundPort port : ports) {
-            script.append("add rule ip %s ports %s dport %d dnat to :%d\n"
+            script.append("add rule %s ports %s dport %d dnat to :%d\n"
                     .formatted(
                             table,
                             port.udp() ? "udp" : "tcp flags syn / syn,ack tcp",
                             port.listenerPort(),
                             port.port()));
-            script.append("add element ip %s active { %d timeout %ds }\n"
-                    .formatted(table, port.listenerPort(), LIFETIME.toSeconds()));
+            script.append("add element %s active { %d timeout %ds }\n"
+                    .formatted(table, port.listenerPort(), LIFETIME_FACTOR * renewal.toSeconds()));
         }
         return script.toString();
     }
@@ -78,7 +82,7 @@ final class PortRedirects {
     /** Needed only in the host's namespace; another one ends with its task or balancer node. */
     void remove() throws IOException {
         if (applied != null) {
-            shell.run("add table ip %1$s\ndelete table ip %1$s\n".formatted(table), "nft", "-f", "-");
+            shell.run("add table %1$s\ndelete table %1$s\n".formatted(table), "nft", "-f", "-");
         }
     }
 }

@@ -24,7 +24,7 @@ final class Retirement {
 
     /** While its successor starts, the old process serves all but new clients and aliases. */
     static Desired whileStarting(Desired old, Desired latest) {
-        return new Desired(latest.sequence(), latest.nodes(), latest.nameServers(), serviceConnect(old, latest), false);
+        return new Desired(latest.sequence(), latest.nodes(), latest.nameServers(), serviceConnect(old, latest), latest.shared(), false);
     }
 
     /**
@@ -40,7 +40,7 @@ final class Retirement {
                     .filter(each -> each.node().id().equals(wired.node().id()))
                     .forEach(each -> nodes.add(retired(wired, each.node().config(), stopListening)));
         }
-        return new Desired(old.sequence(), nodes, List.of(), serviceConnect(old, latest), true);
+        return new Desired(old.sequence(), nodes, List.of(), serviceConnect(old, latest), old.shared(), true);
     }
 
     /**
@@ -53,10 +53,10 @@ final class Retirement {
         return new WiredBalancerNode(
                 new BalancerNode(
                         node.id(),
-                        "retired-" + node.id(),
+                        node.address().isEmpty() ? "" : "retired-" + node.id(),
                         node.ingress(),
                         node.nodes(),
-                        stopListening && wired.namespace() == null ? config.withoutListeners() : config),
+                        stopListening && wired.namespace() == null ? config.withoutListeners() : config, node.shared()),
                 wired.namespace(),
                 null);
     }

@@ -35,7 +35,9 @@ import org.slf4j.LoggerFactory;
 /** Keeps one {@link BalancerServer} in step with its balancer node. Called on the main thread. */
 final class ServedBalancerNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedBalancerNode.class);
-    private static final int TCP = 6;
+    static final String PRIVILEGED_PORT_ADVICE = "The worker does not run as root: give the listener a port from 1024, or run \"sudo sysctl net.ipv4.ip_unprivileged_port_start=80\"";
+
+private static final int TCP = 6;
     private static final int UDP = 17;
     private static final long TIMEOUT_SECONDS = 180;
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -61,7 +63,7 @@ final class ServedBalancerNode implements AutoCloseable {
     private @Nullable Running running;
     private @Nullable Published described;
     private @Nullable BalancerConfig applied;
-    private @Nullable String error;
+    private BalancerServer.@Nullable Sharing sharing; private List<BalancerServer.BoundPort> sharedPorts = List.of(); private @Nullable String error;
     private boolean stale;
     private boolean published;
 
@@ -86,7 +88,12 @@ final class ServedBalancerNode implements AutoCloseable {
         return wired;
     }
 
-    /** Whether it has listeners and serves them all. */
+    /** Its listeners on the addresses of the machine. */
+List<BalancerServer.BoundPort> sharedPorts() { return sharedPorts; }
+
+private boolean hasAddress() { return !wired.node().address().isEmpty(); }
+
+/** Whether it has listeners and serves them all. */
     boolean accepts() {
         return error == null
                 && !stale
@@ -104,9 +111,9 @@ final class ServedBalancerNode implements AutoCloseable {
         return new BalancerNodeReport(wired.node().id(), error, targets);
     }
 
-    void reconcile(WiredBalancerNode desired, long sequence, Role role) throws IOException {
+    void reconcile(WiredBalancerNode desired, long sequence, Role role, BalancerServer.@Nullable Sharing nextSharing) throws IOException {
         BalancerNode node = desired.node();
-        boolean loopback = desired.device() == null;
+        boolean loopback = desired.device() == null && !node.address().isEmpty();
         Published own = loopback ? describe(desired, sequence) : null;
         described = own;
         wired = desired;
@@ -125,7 +132,7 @@ final class ServedBalancerNode implements AutoCloseable {
             redirects =
                     new Redirects(new PortRedirects(null, node.address()), new PortRedirects(Path.of(namespace), null));
         }
-        if (!config.equals(applied)
+        if (!config.equals(applied) || !Objects.equals(nextSharing, sharing)
                 || successor != wasSuccessor
                 || stale != wasStale
                 || (error != null && now - retryAtNanos >= 0)) {
@@ -134,8 +141,7 @@ final class ServedBalancerNode implements AutoCloseable {
                         .addKeyValue("balancer", config.arn())
                         .log("another node has a newer configuration, not listening");
             }
-            retryAtNanos = now + RETRY.toNanos();
-            apply(config);
+            retryAtNanos = now + RETRY.toNanos(); sharing = nextSharing; apply(config);
         }
         // An equal configuration may be another object, with which each later comparison would take long.
         applied = config;
@@ -176,7 +182,7 @@ final class ServedBalancerNode implements AutoCloseable {
         }
         try {
             BalancerServer server = running.server();
-            redirects.host().renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL)));
+            if (hasAddress()) { redirects.host().renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL))); }
             redirects.vpc().renew(await(server.boundPorts(Side.VPC_EPHEMERAL)));
         } catch (IOException | TimeoutException failure) {
             if (error == null) {
@@ -189,14 +195,13 @@ final class ServedBalancerNode implements AutoCloseable {
     private Set<Side> sides() {
         Set<Side> sides = EnumSet.noneOf(Side.class);
         // The tasks of a worker that is down cannot be sent to another balancer node, so a stale one serves them.
-        if (!stale) {
-            sides.add(Side.HOST);
+        if (!stale && hasAddress()) { sides.add(Side.HOST);
         }
         if (wired.namespace() != null && !successor) {
             sides.add(Side.VPC);
         }
         if (redirects != null) {
-            sides.addAll(List.of(Side.HOST_EPHEMERAL, Side.VPC_EPHEMERAL));
+            sides.addAll(hasAddress() ? List.of(Side.HOST_EPHEMERAL, Side.VPC_EPHEMERAL) : List.of(Side.VPC_EPHEMERAL));
         }
         return sides;
     }
@@ -227,7 +232,7 @@ final class ServedBalancerNode implements AutoCloseable {
                 int start = ThreadLocalRandom.current().nextInt();
                 sparePorts = BalancerFronts.sparePorts(ports, sparePorts, start, ServedBalancerNode::isFree);
             }
-            await(server.apply(config, sides()));
+            try { await(server.apply(config, sides(), sharing)); } finally { sharedPorts = await(server.boundPorts(Side.SHARED)); }
             error = null;
         } catch (Exception failure) {
             String message = withAdvice(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
@@ -258,7 +263,7 @@ final class ServedBalancerNode implements AutoCloseable {
         }
         return failure
                 + (failure.contains("Permission denied")
-                        ? ". The worker does not run as root: give the listener a port from 1024, or run \"sudo sysctl net.ipv4.ip_unprivileged_port_start=80\""
+                        ? ". " + PRIVILEGED_PORT_ADVICE
                         : ". Stop the server that listens on this port on all addresses, or give the listener another port");
     }
 

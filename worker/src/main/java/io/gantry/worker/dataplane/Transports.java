@@ -64,7 +64,14 @@ final class Transports {
         });
     }
 
-    private static <C extends Channel> C reusePort(C channel) {
+    /** Its servers have these channels. */
+static Vertx withServers(ChannelFactory<ServerChannel> channels) {
+return vertx(1, new NioTransport() {
+@Override public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) { return channels; }
+});
+}
+
+private static <C extends Channel> C reusePort(C channel) {
         channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         return channel;
     }

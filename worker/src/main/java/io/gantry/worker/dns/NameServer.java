@@ -161,8 +161,7 @@ public final class NameServer implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        close(udp);
+    public void close() { zones.checks().reconcile(List.of()); close(udp);
         close(tcp);
     }
 }

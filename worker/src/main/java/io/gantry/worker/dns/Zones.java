@@ -40,9 +40,9 @@ public final class Zones {
 
     private final Indexes complete;
     private final Indexes partial;
-    private final @Nullable Forwarder forwarder;
+    private final @Nullable Forwarder forwarder; private final AddressChecks checks;
 
-    private Zones(Indexes complete, Indexes partial, @Nullable Forwarder forwarder) {
+    private Zones(Indexes complete, Indexes partial, @Nullable Forwarder forwarder, AddressChecks checks) { this.checks = checks;
         this.complete = complete;
         this.partial = partial;
         this.forwarder = forwarder;
@@ -50,7 +50,7 @@ public final class Zones {
 
     /** Refuses names outside the zones. */
     public static Zones authoritative(List<Zone> zones) {
-        return new Zones(Indexes.NONE.next(zones), Indexes.NONE, null);
+        return new Zones(Indexes.NONE.next(zones), Indexes.NONE, null, new AddressChecks());
     }
 
     /**
@@ -60,13 +60,15 @@ public final class Zones {
      * @param partialZones answer only the names for which they have records
      */
     public Zones with(List<Zone> completeZones, List<Zone> partialZones) {
-        return new Zones(complete.next(completeZones), partial.next(partialZones), forwarder);
+        return new Zones(complete.next(completeZones), partial.next(partialZones), forwarder, checks);
     }
 
     /** Forwards the names that the zones do not answer. */
     public Zones forwardingTo(Forwarder next) {
-        return new Zones(complete, partial, next);
-    }
+        return new Zones(complete, partial, next, checks); }
+
+/** Those of this and all later versions. */
+public AddressChecks checks() { return checks; }
 
     boolean isRecursive() {
         return forwarder != null;
@@ -93,7 +95,7 @@ public final class Zones {
         if (node == null) {
             return new Answer(Rcode.NXDOMAIN, true, List.of(), zone.negativeAuthority());
         }
-        List<Record> records = node.select(type, random);
+        List<Record> records = checks.healthy(node.select(type, random));
         if (!records.isEmpty()) {
             return new Answer(
                     Rcode.NOERROR,

@@ -1,5 +1,8 @@
 package io.gantry.worker.network;
 
+import java.util.Collection;
+import java.util.HashSet;
+
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerConfig;
@@ -30,14 +33,15 @@ public final class BalancerFronts {
 
     /** The local port of each listener port. All balancer nodes compute the same. */
     public static Map<Integer, Integer> localPorts(BalancerConfig config) {
-        var ports = new TreeMap<Integer, Integer>();
-        for (int port : config.listeners().stream()
-                .map(BalancerConfig.Listener::port)
-                .sorted()
-                .distinct()
-                .toList()) {
+return localPorts(config.listeners().stream().map(BalancerConfig.Listener::port).toList());
+}
+
+/** The same for the ports of one address. Beyond {@link #LOCAL_PORTS}, the highest get none. */
+public static Map<Integer, Integer> localPorts(Collection<Integer> listenerPorts) {
+var ports = new TreeMap<Integer, Integer>(); var used = new HashSet<Integer>();
+for (int port : listenerPorts.stream().sorted().distinct().limit(LOCAL_PORTS).toList()) {
             int slot = port;
-            while (ports.containsValue(FIRST_LOCAL_PORT + slot % LOCAL_PORTS)) {
+            while (!used.add(slot % LOCAL_PORTS)) {
                 slot++;
             }
             ports.put(port, FIRST_LOCAL_PORT + slot % LOCAL_PORTS);
@@ -87,13 +91,10 @@ public final class BalancerFronts {
     }
 
     static boolean contains(String cidr, String address) {
-        return !cidr.contains(":")
-                && !address.contains(":")
-                && IpRange.ipv4(cidr).contains(IpRange.ipv4(address));
-    }
+        IpRange range = IpRange.lenient(cidr); return range != null && range.contains(IpRange.lenient(address.replaceFirst("%.*", "")));}
 
     public static boolean isLoopback(String address) {
-        return address.startsWith("127.");
+        return address.startsWith("127.") || address.equals("::1");
     }
 
     /** The command that runs keepalived until the calling thread ends. */
@@ -103,7 +104,7 @@ public final class BalancerFronts {
 
     /** The device of the directly connected network that has an address; null on the loopback. */
     static @Nullable String device(Shell host, String address) throws IOException {
-        if (isLoopback(address)) {
+        if (address.isEmpty() || isLoopback(address)) {
             return null;
         }
         for (JsonNode route : host.list("route show scope link match " + IpRange.ipv4Address(address))) {

@@ -77,7 +77,7 @@ public final class ListenerWiring {
         }
         if (listener != null && !dns.published().isEmpty()) {
             servers.add(new WiredNameServer(
-                    null, listener.address(), listener.port(), List.of(), dns.select(dns.published())));
+                    null, listener.address(), listener.port(), List.of(), dns.select(dns.published()), dns.checks()));
         }
         return servers;
     }

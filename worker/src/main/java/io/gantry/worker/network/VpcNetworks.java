@@ -1,5 +1,7 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.traffic.BalancerAddress;
+
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.doctor.Finding;
@@ -151,7 +153,10 @@ public final class VpcNetworks implements AutoCloseable {
         return new ListenerWiring(this, plane, settings.dnsListener());
     }
 
-    public ServiceConnectTasks serviceConnect() {
+    /** The addresses of this machine on which internet-facing balancers listen. */
+public List<String> balancerAddresses() { return settings.balancerAddresses().stream().map(BalancerAddress::local).distinct().toList(); }
+
+public ServiceConnectTasks serviceConnect() {
         return serviceConnect;
     }
 
@@ -172,7 +177,8 @@ public final class VpcNetworks implements AutoCloseable {
         if (range != null) {
             attributes.put(BalancerNode.RANGE_ATTRIBUTE, range);
         }
-        if (settings.publicRange() != null) {
+        attributes.putAll(BalancerAddress.attributes(settings.balancerAddresses()));
+if (settings.publicRange() != null) {
             attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
         }
         if (settings.dnsListener() != null) {

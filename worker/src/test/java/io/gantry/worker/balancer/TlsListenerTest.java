@@ -63,44 +63,8 @@ final class TlsListenerTest {
 
     @BeforeAll
     static void makeCertificates(@TempDir Path directory) throws Exception {
-        fallback = certificate(directory, "EC", "default.test");
-        wildcard = certificate(directory, "RSA", "*.shop.test");
-    }
-
-    private static Certificate certificate(Path directory, String algorithm, String name) throws Exception {
-        Path file = directory.resolve(algorithm);
-        Process keytool = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/keytool",
-                        "-genkeypair",
-                        "-alias",
-                        "a",
-                        "-keyalg",
-                        algorithm,
-                        "-dname",
-                        "CN=" + name,
-                        "-ext",
-                        "san=dns:" + name,
-                        "-keystore",
-                        file.toString(),
-                        "-storepass",
-                        "password")
-                .start();
-        assertThat(keytool.waitFor()).isZero();
-        KeyStore store = KeyStore.getInstance(file.toFile(), "password".toCharArray());
-        return new Certificate(
-                name,
-                pem("CERTIFICATE", store.getCertificate("a").getEncoded()),
-                pem("PRIVATE KEY", store.getKey("a", "password".toCharArray()).getEncoded()));
-    }
-
-    private static String pem(String label, byte[] der) {
-        return "-----BEGIN "
-                + label
-                + "-----\n"
-                + Base64.getMimeEncoder().encodeToString(der)
-                + "\n-----END "
-                + label
-                + "-----\n";
+        fallback = TestCertificates.create(directory, "EC", "default.test");
+        wildcard = TestCertificates.create(directory, "RSA", "*.shop.test");
     }
 
     private static PemKeyCertOptions targetKey() {

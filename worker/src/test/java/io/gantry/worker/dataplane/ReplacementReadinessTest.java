@@ -37,7 +37,7 @@ final class ReplacementReadinessTest {
     void beginReplacement(@TempDir Path directory) throws Exception {
         old = new DataPlaneProcess(directory, "new.jar");
         successor = old.other();
-        old.desire(1, List.of());
+        old.desire(1, List.of(), List.of());
         run(old, "old-build");
         report(old, HEALTHY, FAILED_IN_BOTH);
         replacement = new Replacement(old);
@@ -72,7 +72,7 @@ final class ReplacementReadinessTest {
         report(successor, FAILED, FAILED_IN_BOTH);
         assertThat(oldAfterReconcile().retired()).isFalse();
 
-        successor.desire(2, List.of());
+        successor.desire(2, List.of(), List.of());
         assertThat(oldAfterReconcile().sequence()).isEqualTo(2);
         assertThat(replacement.reporting().status()).isEqualTo(old.files().status());
 

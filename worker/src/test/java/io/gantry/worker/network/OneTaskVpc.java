@@ -41,7 +41,7 @@ public final class OneTaskVpc implements AutoCloseable {
         port = endpoint.getAddress().getPort();
         publicIp = "127.78.%d.%d".formatted(port / 256, port % 256);
         networks = new VpcNetworks(
-                new NetworkSettings(mode, "127.0.0.1", port, 9051, null, null, null), directory, () -> port);
+                new NetworkSettings(mode, "127.0.0.1", port, 9051, null, null, List.of(), null), directory, () -> port);
     }
 
     public VpcNetworks networks() {

@@ -1,5 +1,14 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.traffic.BalancerAddress;
+import io.gantry.control.services.ebs.core.EbsVolume.Shared;
+import io.gantry.control.services.elb.core.SharedBalancers;
+import io.gantry.control.services.ec2.core.VpcNetworks;
+
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import io.gantry.control.services.ecs.core.state.Worker;
+
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.patch.KeyedList;
@@ -33,6 +42,8 @@ final class BalancerCache {
 
     /** The rules of a balancer without security groups. */
     private static final List<VpcNetwork.Rule> ALLOW_ALL = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
+
+private static final VpcNetwork.Rule ALLOW_IPV6 = new VpcNetwork.Rule(-1, -1, -1, "::/0", null);
 
     private final CertificateKeys keys;
 
@@ -88,8 +99,7 @@ final class BalancerCache {
      *
      * @param vpcs finds a VPC of the balancer's account and region by its id
      */
-    @Nullable BalancerNode get(State root, Placement placement, WorkerId worker, Function<String, VpcNetwork> vpcs) {
-        Placement.Node balancerNode = placement.nodeOn(worker);
+    @Nullable BalancerNode get(State root, Placement placement, Worker worker, Function<String, VpcNetwork> vpcs) { Placement.Node balancerNode = placement.nodeOn(worker.id());
         State state = root.in(placement.region());
         Resource<ElbState.BalancerRow> row = ElbState.BALANCERS.find(state, placement.balancerArn());
         if (balancerNode == null || row == null) {
@@ -99,20 +109,22 @@ final class BalancerCache {
         KeyedList<VpcNetwork.Group> known =
                 KeyedList.from(vpcs.apply(config.vpcId()).groups());
         List<String> groups = row.model().balancer().securityGroups();
-        return new BalancerNode(
-                balancerNode.id(),
-                placement.address(),
-                groups.isEmpty()
-                        ? ALLOW_ALL
-                        : groups.stream()
-                                .distinct()
-                                .sorted()
-                                .flatMap(id -> Stream.ofNullable(known.find(id)))
-                                .flatMap(group -> group.ingress().stream())
-                                .toList(),
-                placement.nodes().stream().map(Placement.Node::id).toList(),
-                balancerNode.retired() ? config.withoutListeners() : config);
-    }
+        var ingress = new ArrayList<>(groups.isEmpty() ? ALLOW_ALL : groups.stream().distinct().sorted()
+ .flatMap(id -> Stream.ofNullable(known.find(id))).flatMap(group -> group.ingress().stream()).toList());
+BalancerNode.Shared shared = shared(root, row.model().balancer(), worker);
+if (shared != null && shared.ipv6()) {
+ingress.addAll(groups.isEmpty() ? List.of(ALLOW_IPV6) : VpcNetworks.ipv6Ingress(state, groups));
+}
+return new BalancerNode(balancerNode.id(),
+shared == null || placement.isIn(worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE)) ? placement.address() : "",
+List.copyOf(ingress),placement.nodes().stream().map(Placement.Node::id).toList(),
+                balancerNode.retired() ? config.withoutListeners() : config, shared); }
+
+private static BalancerNode.@Nullable Shared shared(State root, LoadBalancer balancer, Worker worker) {
+SharedBalancers.Row row = root.get(SharedBalancers.TABLE, balancer.loadBalancerArn());
+return row == null || BalancerAddress.in(worker.attributes()).isEmpty() ? null
+ : new BalancerNode.Shared(row.account(), row.names(), row.ports(), balancer.ipAddressType() == IpAddressType.DUALSTACK);
+}
 
     /** Leaves out a certificate whose key cannot be decrypted, so that the worker still gets everything else. */
     private BalancerConfig config(State state, String balancerArn) {

@@ -110,7 +110,7 @@ public final class NetworkRenderer {
                 .toList();
         List<BalancerNode> balancerNodes = known.balancers().placedOn(root, row.id()).stream()
                 .flatMap(placement -> Stream.ofNullable(known.balancers()
-                        .get(root, placement, row.id(), id -> add.apply(new VpcCache.Key(placement.region(), id)))))
+                        .get(root, placement, row, id -> add.apply(new VpcCache.Key(placement.region(), id)))))
                 .toList();
         for (VpcCache.Key peer : peers(root, vpcs)) {
             var _ = add.apply(peer);
@@ -124,8 +124,7 @@ public final class NetworkRenderer {
                                 row.attributes().get(DnsConfig.LISTENER_ATTRIBUTE),
                                 RegionChange.regionOf(own).account(),
                                 taskVpcs),
-                known.tasks().serviceConnect(root, hosted),
-                0);
+                known.tasks().serviceConnect(root, hosted), Map.of(), 0);
         return new Rendered(message, known.balancers().lacksKeys(balancerNodes));
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 
 /** The states of one account and region before and after some commands. */
-record RegionChange(AccountRegion region, State before, State after) {
+public record RegionChange(AccountRegion region, State before, State after) {
     /**
      * Those of home, and of each other account and region that was written. All have the installation's shared tables.
      */
@@ -23,7 +23,7 @@ record RegionChange(AccountRegion region, State before, State after) {
     }
 
     /** Whether any account and region differs between two root states, by a given comparison. */
-    static boolean any(State before, State after, BiPredicate<State, State> differs) {
+    public static boolean any(State before, State after, BiPredicate<State, State> differs) {
         if (differs.test(before, after)) {
             return true;
         } else if (after.regions().equals(before.regions())) {

@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.control.services.elb.core.SharedBalancers;
+
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
@@ -109,7 +111,7 @@ public final class ZoneCache {
                                     root,
                                     account,
                                     listener,
-                                    zones -> zones.published(listener.replaceFirst(":.*", ""))));
+                                    zones -> zones.published(listener.replaceFirst(":.*", ""))), listener == null ? List.of() : SharedBalancers.checks(root));
         });
     }
 
@@ -125,7 +127,7 @@ public final class ZoneCache {
     }
 
     /** A zone over the budget stays without records, so that its private names are not forwarded. */
-    private DnsConfig assemble(List<Resolver> resolvers, List<Sized> published) {
+    private DnsConfig assemble(List<Resolver> resolvers, List<Sized> published, List<DnsConfig.Check> checks) {
         var all = new ArrayList<>(published);
         for (Resolver resolver : resolvers) {
             all.addAll(resolver.privateZones());
@@ -156,6 +158,6 @@ public final class ZoneCache {
                         .map(each -> new DnsConfig.VpcZones(
                                 each.vni(), indexes.apply(each.privateZones()), indexes.apply(each.publicZones())))
                         .toList(),
-                indexes.apply(published));
+                indexes.apply(published), checks);
     }
 }

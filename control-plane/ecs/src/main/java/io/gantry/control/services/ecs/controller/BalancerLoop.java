@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the {@link BalancerPlanner} and the {@link TargetHealthPlanner} for the whole installation: after changes, and
+ * Runs the {@link BalancerPlanner}, the {@link SharingPlanner} and the {@link TargetHealthPlanner} for the whole installation: after changes, and
  * each second while there are balancers. It has one plan in flight at a time.
  */
 public final class BalancerLoop implements Controller {
@@ -67,7 +67,7 @@ public final class BalancerLoop implements Controller {
     private static boolean touchesHost(State state, Changes changes) {
         return DirtyKeys.of(changes).workers().stream().anyMatch(id -> {
             Worker worker = state.get(EcsTables.WORKERS, id);
-            return worker != null && BalancerPlanner.rangeOf(worker) != null;
+            return worker != null && BalancerHosts.offers(worker);
         });
     }
 
@@ -88,7 +88,7 @@ public final class BalancerLoop implements Controller {
         State state = replica.state();
         level = state.level();
         var plan = new ArrayList<>(BalancerPlanner.plan(state, clock.nowMillis()));
-        plan.addAll(TargetHealthPlanner.plan(planned, state));
+        plan.addAll(SharingPlanner.plan(planned, state, clock.nowMillis())); plan.addAll(TargetHealthPlanner.plan(planned, state));
         planned = state;
         periodic.cancel();
         if (!plan.isEmpty()) {

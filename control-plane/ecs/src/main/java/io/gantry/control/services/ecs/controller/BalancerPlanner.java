@@ -1,5 +1,11 @@
 package io.gantry.control.services.ecs.controller;
 
+import io.gantry.common.traffic.BalancerAddress;
+import java.util.function.BiPredicate;
+import io.gantry.common.check.Check;
+import java.util.function.Predicate;
+import io.gantry.control.services.elb.core.SharedBalancers;
+
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
@@ -34,21 +40,21 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 final class BalancerPlanner {
     private static final int NODES_PER_BALANCER = 2;
 
-    /** How long a balancer node keeps its place while its worker is disconnected. */
-    static final long RECONNECT_MILLIS = 30_000;
+    /** How long clients may still use an address that name servers no longer give. */
+private static final long WITHDRAWAL_MILLIS = 30_000;
 
-    /** How long a replaced balancer node keeps its interface, for the requests under way. */
+/** How long a replaced balancer node keeps its interface, for the requests under way. */
     static final long RETIRE_MILLIS = 30_000;
 
     private final State root;
     private final long nowMillis;
-    private final SortedTable<WorkerId, Worker> workers;
+    private final SortedTable<WorkerId, Worker> workers; private final BalancerHosts candidates;
     private final Map<WorkerId, Integer> balancerNodeCounts = new HashMap<>();
 
     private BalancerPlanner(State root, long nowMillis) {
         this.root = root;
         this.nowMillis = nowMillis;
-        workers = ClusterState.of(root).workers();
+        workers = ClusterState.of(root).workers(); candidates = new BalancerHosts(root, nowMillis);
         BalancerNodes.placements(root)
                 .flatMap(placement -> placement.nodes().stream())
                 .forEach(balancerNode -> balancerNodeCounts.merge(balancerNode.worker(), 1, Integer::sum));
@@ -57,19 +63,6 @@ final class BalancerPlanner {
     /** The commands for all accounts and regions. */
     static List<Command> plan(State root, long nowMillis) {
         return root.level() < 2 ? List.of() : new BalancerPlanner(root, nowMillis).commands();
-    }
-
-    static boolean hostsBalancers(Worker worker) {
-        return worker.status() != Worker.Status.INACTIVE && rangeOf(worker) != null;
-    }
-
-    static @Nullable IpRange rangeOf(Worker worker) {
-        String range = worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE);
-        return range == null ? null : IpRange.ipv4Block(range);
-    }
-
-    private static String tunnelOf(Worker worker) {
-        return worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, "");
     }
 
     private List<Command> commands() {
@@ -110,9 +103,8 @@ final class BalancerPlanner {
             return null;
         }
         LoadBalancer balancer = row.model().balancer();
-        List<Host> added = newHosts(state, balancer, placement);
-        List<Host> hosts = keptHosts(state, placement, added.size());
-        hosts.addAll(added);
+        List<Worker> added = newHosts(state, balancer, placement); List<Host> hosts = keptHosts(state, placement, countOwn(added, placement));
+added.forEach(worker -> hosts.add(new Host(worker.id(), BalancerHosts.tunnelOf(worker), false)));
         boolean unchanged = hosts.equals(placement.nodes().stream()
                         .map(balancerNode -> host(balancerNode, balancerNode.retired()))
                         .toList())
@@ -122,51 +114,65 @@ final class BalancerPlanner {
     }
 
     /** A balancer node is retired only once enough others serve: for a draining worker, as many as there can be. */
-    private List<Host> keptHosts(State state, Placement placement, int added) {
-        long possible = added
-                + placement.nodes().stream()
-                        .filter(balancerNode -> isWanted(placement, balancerNode))
-                        .count();
-        List<Node> serving = placement.nodes().stream()
-                .filter(balancerNode -> isWanted(placement, balancerNode) && BalancerNodes.serves(state, balancerNode))
-                .limit(NODES_PER_BALANCER)
-                .toList();
-        var hosts = new ArrayList<Host>();
-        for (Node balancerNode : placement.nodes()) {
-            boolean expired = balancerNode.retired() && nowMillis >= balancerNode.retiredAtMillis() + RETIRE_MILLIS;
-            Worker worker = workerOf(placement, balancerNode);
-            if (worker != null && !expired) {
-                int enough = HostGuarantees.rejectsBalancers(root.policy(), worker)
-                        ? 1
-                        : worker.status() == Worker.Status.DRAINING
-                                ? Math.clamp(possible, 1, NODES_PER_BALANCER)
-                                : NODES_PER_BALANCER;
-                boolean replaced = serving.size() >= enough && !serving.contains(balancerNode);
-                hosts.add(host(balancerNode, balancerNode.retired() || replaced));
-            }
-        }
-        return hosts;
-    }
+private List<Host> keptHosts(State state, Placement placement, long added) {
+List<Node> wanted = wanted(placement, candidates::servesOwnAddress);
+List<Node> serving = wanted.stream().filter(balancerNode -> BalancerNodes.serves(state, balancerNode)).limit(NODES_PER_BALANCER).toList();
+var hosts = new ArrayList<Host>();
+for (Node balancerNode : placement.nodes()) {
+boolean expired = balancerNode.retired() && nowMillis >= balancerNode.retiredAtMillis() + RETIRE_MILLIS;
+Worker worker = candidates.workerOf(placement, balancerNode);
+if (worker != null && !expired) {
+int enough = HostGuarantees.rejectsBalancers(root.policy(), worker) ? 1
+  : worker.status() == Worker.Status.DRAINING ? Math.clamp(added + wanted.size(), 1, NODES_PER_BALANCER) : NODES_PER_BALANCER;
+boolean replaced = (!candidates.servesOwnAddress(worker, placement) || (serving.size() >= enough && !serving.contains(balancerNode)))
+  && (!candidates.shares(worker, placement) || isWithdrawn(state, placement, balancerNode));
+hosts.add(host(balancerNode, balancerNode.retired() || replaced));
+}
+}
+return hosts;
+}
 
-    private List<Host> newHosts(State state, LoadBalancer balancer, Placement placement) {
-        long wanted = placement.nodes().stream()
-                .filter(balancerNode -> isWanted(placement, balancerNode))
-                .count();
-        if (wanted >= NODES_PER_BALANCER || !hasFreeAddress(state, balancer)) {
-            return List.of();
-        }
-        List<Host> added = workers.values()
-                .filter(worker -> worker.connected() && isEligible(worker))
-                .filter(worker -> canHost(placement, worker) && placement.nodeOn(worker.id()) == null)
-                .sorted(Comparator.comparing(worker -> balancerNodeCounts.getOrDefault(worker.id(), 0)))
-                .limit(NODES_PER_BALANCER - wanted)
-                .map(worker -> new Host(worker.id(), tunnelOf(worker), false))
-                .toList();
-        added.forEach(host -> balancerNodeCounts.merge(host.worker(), 1, Integer::sum));
-        return added;
-    }
+/** Whether a node on the addresses of its machine is to leave, and clients have had time to move to others. */
+private boolean isWithdrawn(State state, Placement placement, Node balancerNode) {
+SharedBalancers.Row row = Check.present(root.get(SharedBalancers.TABLE, placement.balancerArn()), placement.balancerArn());
+if (candidates.isWanted(placement, balancerNode) || nowMillis < row.withdrawnAtMillis() + WITHDRAWAL_MILLIS) {
+return false;
+}
+List<String> others = wanted(placement, candidates::shares).stream()
+  .filter(other -> BalancerNodes.serves(state, other))
+  .flatMap(other -> BalancerAddress.in(Check.present(workers.get(other.worker()), other).attributes()).stream())
+  .map(BalancerAddress::toString).toList();
+return !others.isEmpty() && others.containsAll(row.addresses());
+}
 
-    private static Host host(Node balancerNode, boolean retired) {
+/** The balancer nodes that stay, on workers of one kind. */
+private List<Node> wanted(Placement placement, BiPredicate<Worker, Placement> kind) {
+return placement.nodes().stream()
+  .filter(balancerNode -> candidates.isWanted(placement, balancerNode) && kind.test(Check.present(workers.get(balancerNode.worker()), balancerNode), placement))
+  .toList();
+}
+
+/** Each worker that shares its addresses, and as many others as the balancer's own address needs. */
+private List<Worker> newHosts(State state, LoadBalancer balancer, Placement placement) {
+Predicate<Worker> free = worker -> worker.connected() && candidates.isEligible(worker) && placement.nodeOn(worker.id()) == null;
+var added = new ArrayList<>(candidates.sharing().stream().filter(free).filter(worker -> candidates.shares(worker, placement)).toList());
+long missing = NODES_PER_BALANCER - wanted(placement, candidates::servesOwnAddress).size() - countOwn(added, placement);
+if (missing > 0 && placement.hasAddress()) {
+added.addAll(workers.values().filter(free)
+  .filter(worker -> candidates.servesOwnAddress(worker, placement) && !candidates.shares(worker, placement))
+  .sorted(Comparator.comparing(worker -> balancerNodeCounts.getOrDefault(worker.id(), 0)))
+  .limit(missing).toList());
+}
+if (added.isEmpty() || !hasFreeAddress(state, balancer)) { return List.of(); }
+added.forEach(worker -> balancerNodeCounts.merge(worker.id(), 1, Integer::sum));
+return added;
+}
+
+private long countOwn(List<Worker> added, Placement placement) {
+return added.stream().filter(worker -> candidates.servesOwnAddress(worker, placement)).count();
+}
+
+private static Host host(Node balancerNode, boolean retired) {
         return new Host(balancerNode.worker(), balancerNode.tunnel(), retired);
     }
 
@@ -174,38 +180,5 @@ final class BalancerPlanner {
         var request = new TaskInterfaces.Request(List.of(), List.of(), false);
         return balancer.availabilityZones().stream()
                 .anyMatch(zone -> TaskInterfaces.hasAddress(state, zone.subnetId(), request, null));
-    }
-
-    /** Whether a balancer node counts towards the balancer's two. */
-    private boolean isWanted(Placement placement, Node balancerNode) {
-        Worker worker = workerOf(placement, balancerNode);
-        return worker != null
-                && !balancerNode.retired()
-                && isEligible(worker)
-                && (worker.connected() || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
-    }
-
-    private boolean isEligible(Worker worker) {
-        return worker.status() == Worker.Status.ACTIVE && !HostGuarantees.rejectsBalancers(root.policy(), worker);
-    }
-
-    /** Null if the worker can no longer host the balancer node. */
-    private @Nullable Worker workerOf(Placement placement, Node balancerNode) {
-        Worker worker = workers.get(balancerNode.worker());
-        return worker != null
-                        && worker.status() != Worker.Status.INACTIVE
-                        && canHost(placement, worker)
-                        && tunnelOf(worker).equals(balancerNode.tunnel())
-                ? worker
-                : null;
-    }
-
-    private boolean canHost(Placement placement, Worker worker) {
-        IpRange range = rangeOf(worker);
-        String account = placement.region().account();
-        return range != null
-                && range.contains(IpRange.ipv4(placement.address()))
-                && (account.equals(Objects.requireNonNull(root.realm()).account())
-                        || FargatePool.admits(root, worker, account));
     }
 }

@@ -127,7 +127,7 @@ public final class VpcNetworks {
                 row.id(), row.owner(), row.tunnel(), row.privateIp(), row.subnetCidr(), publicIp, egress, row.groups());
     }
 
-    /** Leaves out rules for IPv6 ranges and prefix lists, which match no traffic. */
+    /** Leaves out rules for IPv6 ranges and prefix lists, which match no traffic of tasks. */
     private static List<VpcNetwork.Rule> rules(View view, String groupId, boolean egress) {
         return Ec2State.rulesOf(view, groupId)
                 .map(Resource::model)
@@ -136,7 +136,14 @@ public final class VpcNetworks {
                 .toList();
     }
 
-    private static VpcNetwork.Rule ruleOf(SecurityGroupRule rule) {
+    /** The inbound rules of some groups for IPv6 ranges, which only the clients of load balancers match. */
+public static List<VpcNetwork.Rule> ipv6Ingress(View stored, List<String> groupIds) {
+View view = DefaultVpc.include(stored);
+return groupIds.stream().flatMap(id -> Ec2State.rulesOf(view, id)).map(Resource::model)
+ .filter(rule -> !rule.isEgress() && rule.cidrIpv6() != null).map(VpcNetworks::ruleOf).toList();
+}
+
+private static VpcNetwork.Rule ruleOf(SecurityGroupRule rule) {
         int protocol = switch (rule.ipProtocol()) {
             case "icmp" -> 1;
             case "tcp" -> 6;
@@ -147,6 +154,6 @@ public final class VpcNetworks {
         String group = rule.referencedGroupInfo() == null
                 ? null
                 : rule.referencedGroupInfo().groupId();
-        return new VpcNetwork.Rule(protocol, rule.fromPort(), rule.toPort(), rule.cidrIpv4(), group);
+        return new VpcNetwork.Rule(protocol, rule.fromPort(), rule.toPort(), rule.cidrIpv4() == null ? rule.cidrIpv6() : rule.cidrIpv4(), group);
     }
 }

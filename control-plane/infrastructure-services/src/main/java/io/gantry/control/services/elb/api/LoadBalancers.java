@@ -303,7 +303,7 @@ final class LoadBalancers {
                 .build();
     }
 
-    /** A dual-stack balancer has only its IPv4 address, which its clients also use. */
+    
     private static String addressType(SdkPojo request, String otherwise) {
         String type = RequestMembers.texts(request, "IpAddressType").stream()
                 .findFirst()

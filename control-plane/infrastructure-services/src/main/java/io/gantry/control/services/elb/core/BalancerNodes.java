@@ -82,7 +82,8 @@ public final class BalancerNodes {
         List<Node> nodes = placement == null ? List.of() : placement.nodes();
         LoadBalancerState.Builder state = LoadBalancerState.builder();
         if (nodes.stream().anyMatch(node -> serves(view, node))) {
-            return state.code(LoadBalancerStateEnum.ACTIVE).build();
+            List<String> problems = SharedBalancers.problems(view, balancerArn);
+return state.code(LoadBalancerStateEnum.ACTIVE).reason(problems.isEmpty() ? null : String.join(". ", problems)).build();
         }
         for (Node node : nodes) {
             NodeStatus status = view.get(STATUS, node.id());
@@ -95,7 +96,7 @@ public final class BalancerNodes {
         return state.code(LoadBalancerStateEnum.PROVISIONING)
                 .reason(
                         nodes.isEmpty()
-                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. A range outside the loopback needs a worker that runs as root, and required-guarantees may need one that encrypts traffic"
+                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. For an internet-facing one, balancer-addresses will do, on a worker that admits its account. A range outside the loopback needs a worker that runs as root, and required-guarantees may need one that encrypts traffic"
                                 : "The data plane is starting")
                 .build();
     }

@@ -39,7 +39,8 @@ final class ListenerWrites {
         ElbState.rules(tx, row.id())
                 .forEach(rule -> actions.addAll(rule.model().rule().actions()));
         Rejected rejected = validate(tx, listener, actions);
-        if (rejected != null) {
+rejected = rejected == null ? SharedBalancers.validate(tx, listener) : rejected;
+if (rejected != null) {
             return rejected;
         }
         List<String> references =
@@ -50,7 +51,7 @@ final class ListenerWrites {
             }
             references.add(AcmState.CERTIFICATES.reference(arn));
         }
-        return ElbState.LISTENERS.put(tx, row.withReferences(references));
+        Reply reply = ElbState.LISTENERS.put(tx, row.withReferences(references)); SharedBalancers.updatePorts(tx, listener.loadBalancerArn()); return reply;
     }
 
     static Reply putRule(Tx tx, Resource<RuleRow> row) {
@@ -76,7 +77,10 @@ final class ListenerWrites {
                 return rejected;
             }
         }
-        return ElbState.LISTENERS.delete(tx, arn);
+        Resource<ListenerRow> row = ElbState.LISTENERS.find(tx, arn);
+Reply reply = ElbState.LISTENERS.delete(tx, arn);
+if (row != null) { SharedBalancers.updatePorts(tx, row.model().listener().loadBalancerArn()); }
+return reply;
     }
 
     /** Removes all rules from the table before it stores any, so that they can swap priorities. */

@@ -1,12 +1,18 @@
 package io.gantry.control.services.elb.core;
 
+import io.gantry.common.model.IpRange;
+
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FairShare;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The address of a balancer and the workers that serve it. */
+/**
+ * The address of a balancer and the workers that serve it.
+ *
+ * @param address empty if it has only the addresses of {@link SharedBalancers}
+ */
 public record Placement(String balancerArn, AccountRegion region, String address, List<Node> nodes)
         implements FairShare.Owned {
     @Override
@@ -27,7 +33,15 @@ public record Placement(String balancerArn, AccountRegion region, String address
         }
     }
 
-    public @Nullable Node nodeOn(WorkerId worker) {
+    public boolean hasAddress() { return !address.isEmpty(); }
+
+/** Whether a worker's {@code balancer-range} has its address. */
+public boolean isIn(@Nullable String range) {
+IpRange block = range == null ? null : IpRange.ipv4Block(range);
+return block != null && hasAddress() && block.contains(IpRange.ipv4(address));
+}
+
+public @Nullable Node nodeOn(WorkerId worker) {
         return nodes.stream()
                 .filter(node -> node.worker().equals(worker))
                 .findFirst()

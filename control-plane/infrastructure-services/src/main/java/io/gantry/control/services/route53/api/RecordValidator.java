@@ -1,5 +1,7 @@
 package io.gantry.control.services.route53.api;
 
+import io.gantry.control.services.elb.core.BalancerNames;
+
 import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
 
 import io.gantry.common.dns.DnsNames;
@@ -26,7 +28,7 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
  *
  * @param balancers the addresses of the account's balancers by name
  */
-record RecordValidator(String zoneId, String apex, Map<String, String> balancers) {
+record RecordValidator(String zoneId, String apex, Map<String, BalancerNames.Addresses> balancers) {
     private static final int MAX_VALUES = 400;
 
     /** Throws {@link IllegalArgumentException} for a problem of the batch. */

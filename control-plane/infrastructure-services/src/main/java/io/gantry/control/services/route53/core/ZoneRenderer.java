@@ -1,5 +1,9 @@
 package io.gantry.control.services.route53.core;
 
+import io.gantry.control.services.elb.core.SharedBalancers;
+
+import io.gantry.control.services.elb.core.BalancerNames.Addresses;
+
 import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet;
@@ -24,8 +28,13 @@ import org.jspecify.annotations.Nullable;
 /** Renders the zones of one account for name servers. Of zones with one name, the oldest counts. */
 public final class ZoneRenderer {
     private static final long BALANCER_TTL = 60;
-    private static final List<Table<?, ?>> INPUTS =
-            List.of(Route53State.ZONES.table(), ServiceName.TYPE.table(), Records.TABLE, ElbState.BALANCERS.table());
+
+/** Short, because clients leave a lost worker by resolving again. */
+private static final long SHARED_TTL = 5;
+
+    private static final List<String> ADDRESS_TYPES = List.of("A", "AAAA");
+private static final List<Table<?, ?>> INPUTS =
+            List.of(Route53State.ZONES.table(), ServiceName.TYPE.table(), Records.TABLE, ElbState.BALANCERS.table(), SharedBalancers.TABLE, SharedBalancers.POOL);
 
     /** A zone without its supplied records. */
     private record Draft(@Nullable ZoneRecords hosted, List<RecordSet> sets) {}
@@ -34,10 +43,14 @@ public final class ZoneRenderer {
     private final String account;
     private final List<RecordSource> sources;
     private final List<ZoneRecords> zones;
-    private final SortedMap<String, String> balancers;
+    private final SortedMap<String, Addresses> balancers;
 
-    public ZoneRenderer(State root, String account, List<RecordSource> sources) {
-        this.root = root;
+/** Whether the clients are outside the VPCs; tasks reach a balancer's own address directly. */
+private final boolean prefersShared;
+
+    public ZoneRenderer(State root, String account, List<RecordSource> sources) { this(root, account, sources, false); }
+
+private ZoneRenderer(State root, String account, List<RecordSource> sources, boolean prefersShared) { this.prefersShared = prefersShared; this.root = root;
         this.account = account;
         this.sources = sources;
         zones = ZoneRecords.ofAccount(root, account);
@@ -58,12 +71,16 @@ public final class ZoneRenderer {
         return INPUTS.stream().anyMatch(table -> after.differsFrom(before, table));
     }
 
-    /** The address of the balancer that an alias or CNAME names; null if there is none. */
-    public static @Nullable String balancerAddress(Map<String, String> balancers, String name) {
-        return balancers.get(DnsNames.normalize(name).replaceFirst("^dualstack\\.", ""));
-    }
+    /** The addresses of the balancer that an alias or CNAME names; null if there is none. */
+public static @Nullable Addresses balancerAddress(Map<String, Addresses> balancers, String name) {
+return balancers.get(target(name));
+}
 
-    public List<RenderedZone> privateZones(ZoneRow.Vpc vpc) {
+static String target(String name) {
+return DnsNames.normalize(name).replaceFirst("^dualstack\\.", "");
+}
+
+public List<RenderedZone> privateZones(ZoneRow.Vpc vpc) {
         Map<String, Draft> rendered = render(zone -> zone.vpcs().contains(vpc));
         addServiceNames(rendered, root.in(new AccountRegion(vpc.region(), account)), vpc.id());
         return toZones(rendered);
@@ -76,6 +93,12 @@ public final class ZoneRenderer {
 
     /** The zones of an authoritative listener. The home account's has all balancers. */
     public List<RenderedZone> published(String listenerAddress) {
+// With all name servers, a resolver that has cached their addresses survives the loss of one.
+List<String> servers = SharedBalancers.pool(root).nameServers();
+return new ZoneRenderer(root, account, sources, true).published(servers.isEmpty() ? List.of(listenerAddress) : servers);
+}
+
+private List<RenderedZone> published(List<String> nameServers) {
         boolean home = Check.present(root.realm(), "realm").account().equals(account);
         Map<String, Draft> rendered = withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
         root.everywhere()
@@ -86,18 +109,20 @@ public final class ZoneRenderer {
             List<RecordSet> sets = draft.sets();
             for (String server : Records.nameServers(name)) {
                 if (sets.stream().noneMatch(set -> set.name().equals(server))) {
-                    sets.add(RecordSet.simple(server, "A", BALANCER_TTL, List.of(listenerAddress)));
+                    sets.add(RecordSet.simple(server, "A", BALANCER_TTL, nameServers));
                 }
             }
         });
         return toZones(rendered);
     }
 
-    private Map<String, Draft> withBalancers(SortedMap<String, String> addresses) {
+    private Map<String, Draft> withBalancers(SortedMap<String, Addresses> addresses) {
         Map<String, Draft> rendered = render(zone -> !zone.isPrivate());
         addresses.forEach((name, address) -> {
             if (!BalancerNames.isAddress(name)) {
-                add(rendered, RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
+                for (String type : ADDRESS_TYPES) {
+List<String> values = values(address, type);
+if (!values.isEmpty()) { add(rendered, RecordSet.simple(name, type, ttl(address, BALANCER_TTL), values)); } }
             }
         });
         return rendered;
@@ -131,29 +156,40 @@ public final class ZoneRenderer {
     }
 
     private List<RecordSet> sets(Stream<RecordRow> rows) {
-        return rows.map(this::set).collect(Collectors.toCollection(ArrayList::new));
+        return rows.flatMap(this::sets).collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private RecordSet set(RecordRow row) {
-        RecordRow.Alias alias = row.alias();
-        if (alias != null && alias.hostedZoneId().equals(row.zoneId())) {
-            return new RecordSet(row.name(), row.type(), 0, List.of(), row.routing(), row.weight(), alias.dnsName());
-        } else if (alias != null) {
-            return set(row, row.type(), BALANCER_TTL, row.type().equals("A") ? addresses(alias.dnsName()) : List.of());
-        } else if (row.type().equals("CNAME")
-                && BalancerNames.isAddress(row.values().getFirst())) {
-            // No client could follow a CNAME to a DNSName that is an address.
-            return set(row, "A", row.ttl(), addresses(row.values().getFirst()));
-        }
-        return set(row, row.type(), row.ttl(), row.values());
-    }
+    private Stream<RecordSet> sets(RecordRow row) {
+RecordRow.Alias alias = row.alias();
+if (alias != null && alias.hostedZoneId().equals(row.zoneId())) {
+return Stream.of(new RecordSet(row.name(), row.type(), 0, List.of(), row.routing(), row.weight(), alias.dnsName()));
+} else if (alias != null) {
+return Stream.of(toBalancer(row, row.type(), BALANCER_TTL, alias.dnsName()));
+} else if (row.type().equals("CNAME") && !BalancerNames.isResolvable(row.values().getFirst())) {
+return ADDRESS_TYPES.stream().map(type -> toBalancer(row, type, row.ttl(), row.values().getFirst()))
+   .filter(set -> set.type().equals("A") || !set.values().isEmpty());
+}
+return Stream.of(set(row, row.type(), row.ttl(), row.values()));
+}
 
-    private List<String> addresses(String balancerName) {
-        String address = balancerAddress(balancers, balancerName);
-        return address == null ? List.of() : List.of(address);
-    }
+private RecordSet toBalancer(RecordRow row, String type, long ttl, String balancerName) {
+Addresses addresses = balancerAddress(balancers, balancerName);
+return addresses == null ? set(row, type, ttl, List.of()) : set(row, type, ttl(addresses, ttl), values(addresses, type));
+}
 
-    private static RecordSet set(RecordRow row, String type, long ttl, List<String> values) {
+private boolean usesShared(Addresses addresses) {
+return !addresses.shared().isEmpty() && (prefersShared || addresses.own().isEmpty());
+}
+
+private long ttl(Addresses addresses, long max) {
+return usesShared(addresses) ? Math.min(max, SHARED_TTL) : max;
+}
+
+private List<String> values(Addresses addresses, String type) {
+return (usesShared(addresses) ? addresses.shared() : addresses.own()).stream().filter(address -> address.contains(":") == type.equals("AAAA")).toList();
+}
+
+private static RecordSet set(RecordRow row, String type, long ttl, List<String> values) {
         return new RecordSet(row.name(), type, ttl, values, row.routing(), row.weight(), null);
     }
 

@@ -125,8 +125,7 @@ public final class ProbePlanner {
         for (Placement.Node balancerNode : placement.nodes()) {
             Worker worker = ClusterState.of(root).workers().get(balancerNode.worker());
             Endpoint host = worker == null ? null : Endpoint.of(worker);
-            if (host != null) {
-                listeners(root, placement, host.address()).forEach(probe -> add(host, probe));
+            if (host != null && placement.isIn(host.worker().attributes().get(BalancerNode.RANGE_ATTRIBUTE))) { listeners(root, placement, host.address()).forEach(probe -> add(host, probe));
             }
         }
     }
@@ -138,7 +137,7 @@ public final class ProbePlanner {
     /** The balancers that are active at an address of a LAN. */
     public static Stream<Placement> onLans(State root) {
         return BalancerNodes.placements(root)
-                .filter(placement -> !isLoopback(placement.address()))
+                .filter(placement -> placement.hasAddress() && !isLoopback(placement.address()))
                 .filter(placement -> placement.nodes().stream()
                         .anyMatch(balancerNode -> BalancerNodes.serves(root.in(placement.region()), balancerNode)));
     }
