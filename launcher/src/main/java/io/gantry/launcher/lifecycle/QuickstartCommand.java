@@ -1,15 +1,11 @@
 package io.gantry.launcher.lifecycle;
 
-import io.gantry.common.disk.PrivateDirectory;
-import io.gantry.control.kernel.tls.CertificateAuthority;
-import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.admin.ConsoleCommand;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
-import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Startup;
 import io.gantry.launcher.local.Supervisor;
@@ -19,9 +15,7 @@ import io.gantry.launcher.sample.Sample;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.ShellText;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,11 +38,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
 
     private void start(Layout layout, Progress progress) {
-        boolean isNew = !Installation.exists(layout);
         Installation installation = shape.installation(layout, true);
-        if (isNew) {
-            createAuthority(installation);
-        }
         var session = new Session(installation, new Supervisor(layout, Distribution.own()));
         new Startup(session, progress).run();
         print(session, new Sample(session, progress).deploy());
@@ -102,19 +92,5 @@ public final class QuickstartCommand implements Callable<Integer> {
     %1$s chaos run %2$s
     eval "$(%1$s env)" && aws ecs update-service --service %3$s --desired-count 4\
     """.formatted(gantry, ShellText.word(experiment.toString()), Sample.SERVICE);
-    }
-
-    /** It issues the certificates that stacks request. The API stays without TLS. */
-    private static void createAuthority(Installation installation) {
-        var authority = CertificateAuthority.generate(Instant.now());
-        try {
-            for (LocalProcess node : installation.controlPlane()) {
-                Path data = installation.layout().data(node);
-                PrivateDirectory.ensure(data);
-                TlsFiles.in(data).write(authority);
-            }
-        } catch (IOException failed) {
-            throw new Failure("The certificate authority cannot be stored: " + failed.getMessage(), failed);
-        }
     }
 }

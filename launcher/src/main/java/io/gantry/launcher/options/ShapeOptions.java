@@ -1,12 +1,19 @@
 package io.gantry.launcher.options;
 
+import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Layout;
+import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.sample.SampleImage;
 import io.gantry.launcher.text.Failure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -55,7 +62,22 @@ public final class ShapeOptions {
         }
         Supervisor.checkPorts(made.members());
         made.save();
+        createAuthority(made);
         return made;
+    }
+
+    /** It issues the certificates that stacks request. The API stays without TLS. */
+    private static void createAuthority(Installation installation) {
+        var authority = CertificateAuthority.generate(Instant.now());
+        try {
+            for (LocalProcess node : installation.controlPlane()) {
+                Path data = installation.layout().data(node);
+                PrivateDirectory.ensure(data);
+                TlsFiles.in(data).write(authority);
+            }
+        } catch (IOException failed) {
+            throw new Failure("The certificate authority cannot be stored: " + failed.getMessage(), failed);
+        }
     }
 
     private Installation agreed(Installation present) {
