@@ -55,6 +55,8 @@
         <jackson2.version>2.21.6</jackson2.version>
         <jackson.version>3.1.4</jackson.version>
         <jspecify.version>1.0.0</jspecify.version>
+        <acme4j.version>4.0.0</acme4j.version>
+        <spotbugs.version>4.9.8</spotbugs.version>
         <bouncycastle.version>1.82</bouncycastle.version>
         <logback.version>1.5.38</logback.version>
         <nimbus.version>10.10</nimbus.version>
@@ -141,6 +143,31 @@
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcpkix-jdk18on</artifactId>
                 <version>${bouncycastle.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.shredzone.acme4j</groupId>
+                <artifactId>acme4j-client</artifactId>
+                <version>${acme4j.version}</version>
+                <exclusions>
+                    <!-- All parts of Bouncy Castle must have the version above. -->
+                    <exclusion>
+                        <groupId>org.bouncycastle</groupId>
+                        <artifactId>*</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <!-- The compiler reads the annotations of acme4j. -->
+                <groupId>com.github.spotbugs</groupId>
+                <artifactId>spotbugs-annotations</artifactId>
+                <version>${spotbugs.version}</version>
+                <scope>provided</scope>
+                <exclusions>
+                    <exclusion>
+                        <groupId>*</groupId>
+                        <artifactId>*</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>com.nimbusds</groupId>

@@ -43,6 +43,10 @@
             <version>3.55.1</version>
         </dependency>
         <dependency>
+            <groupId>com.github.spotbugs</groupId>
+            <artifactId>spotbugs-annotations</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.elasticmq</groupId>
             <artifactId>elasticmq-rest-sqs_2.13</artifactId>
             <version>${elasticmq.version}</version>

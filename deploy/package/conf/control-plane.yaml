@@ -56,6 +56,20 @@ data-dir: /var/lib/gantry/control-plane
 # New load balancers get names in this domain. The same on all nodes.
 #dns-domain: gantry.example.com
 
+# The ACME authority that issues requested certificates, and the domains that each account may request
+# from it. The same on all nodes. See docs/networking/acm.md.
+#acme-directory: https://acme-v02.api.letsencrypt.org/directory
+#acme-email: admin@example.com
+#acme-domains: [example.com, 111122223333=example.org]
+
+# For a company's authority: the roots of its TLS, and its external account binding.
+#acme-ca-file: /etc/ssl/certs/ca-certificates.crt
+#acme-eab-key-id: KEY_ID
+#acme-eab-key-file: /etc/gantry/acme-eab-key
+
+# The name server for the check before the authority is asked, if not the machine's.
+#acme-resolver: 192.0.2.53
+
 # Whether the SDKs of tasks with a role call Gantry: on in a new installation, off in an upgraded one.
 #aws-endpoints: true
 

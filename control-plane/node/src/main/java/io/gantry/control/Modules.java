@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.wire.Authorization;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
@@ -56,6 +57,8 @@ import io.gantry.control.services.ecs.api.instance.InstancePorts;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.ecs.stream.TaskCommands;
@@ -185,7 +188,7 @@ public final class Modules implements Schema.Source {
                 new StsModule(node, authorizer(node), choices.documents()),
                 new Ec2Module(node, new Ec2Instances()),
                 new ElbModule(node, new InstancePorts(), dnsDomain),
-                new AcmModule(node, tls),
+                new AcmModule(node, tls, choices.acme(), Modules::balancerAddresses),
                 new EfsModule(node),
                 new AutoScalingModule(
                         node,
@@ -277,6 +280,15 @@ public final class Modules implements Schema.Source {
             List<ServiceModule> modules, TransferEndpoint.Context context) {
         return modules.stream()
                 .flatMap(module -> module.transferEndpoints(context).stream())
+                .toList();
+    }
+
+    private static List<BalancerAddress> balancerAddresses(State root) {
+        return ClusterState.of(root)
+                .workers()
+                .values()
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .flatMap(worker -> BalancerAddress.in(worker.attributes()).stream())
                 .toList();
     }
 

@@ -15,6 +15,7 @@ import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.acm.acme.AcmeSettings;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.engines.client.EngineSettings;
@@ -37,6 +38,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * @param tls has the authority that issues requested certificates
      * @param dnsDomain the domain of the names of load balancers; null if they have none
      * @param skippedTypes the resource types that stacks do not create
+     * @param acme null without an ACME authority
      */
     public record Choices(
             Supplier<InstallationIdentity> identity,
@@ -47,7 +49,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             @Nullable String dnsDomain,
             Timing scalingTiming,
             List<String> skippedTypes,
-            EngineSettings engines) {
+            EngineSettings engines,
+            @Nullable AcmeSettings acme) {
         /** For a node without a network. */
         public Choices(Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
             this(
@@ -59,7 +62,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                     null,
                     Timing.FAST,
                     List.of(),
-                    EngineSettings.DEFAULT);
+                    EngineSettings.DEFAULT,
+                    null);
         }
     }
 

@@ -163,7 +163,8 @@ final class NodeWiring {
                 config.dnsDomain(),
                 config.scalingTiming(),
                 config.skippedTypes(),
-                config.engines());
+                config.engines(),
+                config.acme());
     }
 
     /** The API, Raft and live-store ports of all members. */

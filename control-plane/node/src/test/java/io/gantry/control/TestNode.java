@@ -27,6 +27,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.live.LocalLiveStore;
+import io.gantry.control.services.acm.acme.AcmeSettings;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.EcsModule;
@@ -80,6 +81,7 @@ public final class TestNode {
     public final Dispatcher dispatcher;
     private final List<TransferEndpoint> transfers;
     private final EngineSettings engines;
+    private final AcmeSettings acme;
 
     /** Whether a request that has to wait first runs the node's due tasks, as its loops would. */
     public boolean settlesBeforeWaiting;
@@ -123,7 +125,8 @@ public final class TestNode {
                 MachineProvider.NONE,
                 EngineSettings.DEFAULT,
                 new VirtualTime(),
-                Release.OWN.level());
+                Release.OWN.level(),
+                null);
     }
 
     /** A node whose Auto Scaling groups get machines. */
@@ -133,7 +136,15 @@ public final class TestNode {
 
     /** The same with engines for queues and tables. */
     public TestNode(State state, MachineProvider machines, EngineSettings engines) {
-        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), Release.OWN.level());
+        this(
+                state,
+                NodeContext.Storage.inMemory(),
+                null,
+                machines,
+                engines,
+                new VirtualTime(),
+                Release.OWN.level(),
+                null);
     }
 
     /** A new installation whose other nodes know only an earlier feature level. */
@@ -145,7 +156,21 @@ public final class TestNode {
                 MachineProvider.NONE,
                 EngineSettings.DEFAULT,
                 new VirtualTime(),
-                level);
+                level,
+                null);
+    }
+
+    /** A new installation with an ACME authority. Its clock starts at the real time, which the authority has. */
+    public static TestNode withAcme(AcmeSettings acme, int level) {
+        return new TestNode(
+                State.EMPTY,
+                NodeContext.Storage.inMemory(),
+                null,
+                MachineProvider.NONE,
+                EngineSettings.DEFAULT,
+                new VirtualTime(System.currentTimeMillis()),
+                level,
+                acme);
     }
 
     private TestNode(
@@ -155,7 +180,9 @@ public final class TestNode {
             MachineProvider machines,
             EngineSettings engines,
             VirtualTime time,
-            int commonLevel) {
+            int commonLevel,
+            AcmeSettings acme) {
+        this.acme = acme;
         this.engines = engines;
         this.time = time;
         tls = new NodeTls("n1", List.of("n1.nodes.test"), time);
@@ -193,7 +220,8 @@ public final class TestNode {
                         dnsDomain,
                         Timing.FAST,
                         skippedTypes,
-                        engines));
+                        engines,
+                        acme));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));
@@ -351,7 +379,8 @@ public final class TestNode {
                 machines,
                 engines,
                 new VirtualTime(time.nowMillis() + outage.toMillis()),
-                Release.OWN.level());
+                Release.OWN.level(),
+                acme);
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;
     }

@@ -89,7 +89,8 @@ final class OfflineNode implements AutoCloseable {
                 null,
                 Timing.FAST,
                 List.of(),
-                EngineSettings.DEFAULT);
+                EngineSettings.DEFAULT,
+                null);
         catalog = new ApiCatalog(
                 NodeLogic.start(context, clock, () -> CompletableFuture.completedFuture(Release.OWN.level()), choices)
                         .modules());

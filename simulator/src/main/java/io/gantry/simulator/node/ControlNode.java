@@ -153,7 +153,8 @@ public final class ControlNode {
                         null,
                         world.scalingTiming(),
                         List.of(),
-                        EngineSettings.DEFAULT));
+                        EngineSettings.DEFAULT,
+                        null));
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());

@@ -8,6 +8,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.machines.MachinesConfig;
+import io.gantry.control.services.acm.acme.AcmeSettings;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param dnsDomain the domain of the names of new load balancers; null if they get none
  * @param requiredGuarantees as in {@link Policy}; the same on all nodes, as the leader's count
  * @param trafficEncryption as in {@link Policy}
+ * @param acme null without an ACME authority; the same on all nodes
  */
 public record ControlPlaneConfig(
         String node,
@@ -81,7 +83,8 @@ public record ControlPlaneConfig(
         List<HostGuarantee> requiredGuarantees,
         @Nullable Boolean trafficEncryption,
         @Nullable Boolean awsEndpoints,
-        EngineSettings engines) {
+        EngineSettings engines,
+        @Nullable AcmeSettings acme) {
     private static final Duration MIN_RETENTION = Duration.ofHours(1);
     private static final Duration MAX_RETENTION = Duration.ofDays(30);
 
@@ -270,7 +273,8 @@ public record ControlPlaneConfig(
                 required,
                 trafficEncryption(settings, required),
                 settings.raw("AWS_ENDPOINTS") == null ? null : settings.flag("AWS_ENDPOINTS", true),
-                EnginesConfig.from(settings));
+                EnginesConfig.from(settings),
+                AcmeConfig.from(settings));
     }
 
     /** Requiring the guarantee turns encryption on. */

@@ -5,7 +5,6 @@ import io.gantry.common.http.CaBundle;
 import io.gantry.control.services.engines.client.DatabaseUrl;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Engine;
-import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -44,13 +43,7 @@ final class EnginesConfig {
 
     private static EngineSettings.@Nullable Endpoint endpoint(
             Settings settings, String service, String key, String secret, String region) {
-        String file = service + "_CA_FILE";
-        CaBundle authorities = CaBundle.NONE;
-        try {
-            authorities = CaBundle.read(settings.raw(file) == null ? null : settings.path(file));
-        } catch (IOException unreadable) {
-            settings.refuse(file, String.valueOf(unreadable.getMessage()));
-        }
+        CaBundle authorities = CaFiles.read(settings, service + "_CA_FILE");
         String name = service + "_ENGINE";
         return settings.raw(name) == null
                 ? null

@@ -115,7 +115,8 @@ final class ControlNode implements AutoCloseable {
                 List.of(),
                 null,
                 null,
-                EngineSettings.DEFAULT);
+                EngineSettings.DEFAULT,
+                null);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

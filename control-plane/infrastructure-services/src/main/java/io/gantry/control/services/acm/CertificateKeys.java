@@ -20,7 +20,7 @@ public record CertificateKeys(Keyring keyring) {
      */
     public BalancerConfig.@Nullable Certificate find(View view, String arn) {
         Resource<StoredCertificate> row = AcmState.CERTIFICATES.find(view, arn);
-        if (row == null) {
+        if (row == null || row.model().isPending()) {
             return null;
         }
         String id = EncryptedValues.id(

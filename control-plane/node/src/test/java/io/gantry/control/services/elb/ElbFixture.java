@@ -25,12 +25,23 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 
 /** A node with a VPC of two subnets. */
 public final class ElbFixture {
-    public final TestNode node = new TestNode();
-    public final Ec2Client ec2 = node.client(Ec2Client.builder());
-    public final ElasticLoadBalancingV2Client elb = node.client(ElasticLoadBalancingV2Client.builder());
-    public final String vpc =
-            ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
-    public final List<String> subnets = List.of(subnet(vpc, "10.0.0.0/24", "a"), subnet(vpc, "10.0.1.0/24", "b"));
+    public final TestNode node;
+    public final Ec2Client ec2;
+    public final ElasticLoadBalancingV2Client elb;
+    public final String vpc;
+    public final List<String> subnets;
+
+    public ElbFixture() {
+        this(new TestNode());
+    }
+
+    public ElbFixture(TestNode node) {
+        this.node = node;
+        ec2 = node.client(Ec2Client.builder());
+        elb = node.client(ElasticLoadBalancingV2Client.builder());
+        vpc = ec2.createVpc(r -> r.cidrBlock("10.0.0.0/16")).vpc().vpcId();
+        subnets = List.of(subnet(vpc, "10.0.0.0/24", "a"), subnet(vpc, "10.0.1.0/24", "b"));
+    }
 
     public static void assertRejected(String code, String message, ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOfSatisfying(AwsServiceException.class, error -> {

@@ -6,9 +6,11 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.patch.MergePatch;
 import io.gantry.common.patch.PatchWriter;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.acm.core.Challenge;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcNetworks;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
@@ -55,6 +57,7 @@ public final class NetworkRenderer {
                         (old, now) -> VpcNetworks.changed(old, now)
                                 || BalancerConfigs.changed(old, now)
                                 || ZoneCache.changedIn(old, now)
+                                || Challenge.changed(old, now, Challenge.Method.HTTP)
                                 || ServiceConnectNamespaces.changed(old, now))
                 || TunnelKeys.changed(before, after)
                 || BalancerRoutes.changed(before, after);
@@ -124,7 +127,9 @@ public final class NetworkRenderer {
                                 row.attributes().get(DnsConfig.LISTENER_ATTRIBUTE),
                                 RegionChange.regionOf(own).account(),
                                 taskVpcs),
-                known.tasks().serviceConnect(root, hosted), Map.of(), 0);
+                known.tasks().serviceConnect(root, hosted),
+                BalancerAddress.in(row.attributes()).isEmpty() ? Map.of() : Challenge.httpTokens(root),
+                0);
         return new Rendered(message, known.balancers().lacksKeys(balancerNodes));
     }
 

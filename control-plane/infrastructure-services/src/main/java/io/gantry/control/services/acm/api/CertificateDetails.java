@@ -1,9 +1,11 @@
 package io.gantry.control.services.acm.api;
 
+import io.gantry.control.services.acm.core.StoredCertificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,6 +18,11 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.GeneralName;
 import software.amazon.awssdk.services.acm.model.CertificateDetail;
+import software.amazon.awssdk.services.acm.model.CertificateType;
+import software.amazon.awssdk.services.acm.model.DomainStatus;
+import software.amazon.awssdk.services.acm.model.DomainValidation;
+import software.amazon.awssdk.services.acm.model.RenewalStatus;
+import software.amazon.awssdk.services.acm.model.RenewalSummary;
 
 /** Reads what DescribeCertificate shows from an X.509 certificate. */
 final class CertificateDetails {
@@ -40,6 +47,29 @@ final class CertificateDetails {
                 .notAfter(certificate.getNotAfter().toInstant())
                 .keyAlgorithm(keyAlgorithm(certificate))
                 .signatureAlgorithm(certificate.getSigAlgName().toUpperCase(Locale.ROOT));
+    }
+
+    /** The detail of a requested certificate once it is issued or renewed. Its names keep the order of the request. */
+    static CertificateDetail reissued(StoredCertificate old, X509Certificate certificate, Instant now) {
+        CertificateDetail before = old.detail();
+        List<DomainValidation> validations = before.domainValidationOptions().stream()
+                .map(each ->
+                        each.toBuilder().validationStatus(DomainStatus.SUCCESS).build())
+                .toList();
+        RenewalSummary renewal = RenewalSummary.builder()
+                .renewalStatus(RenewalStatus.SUCCESS)
+                .domainValidationOptions(validations)
+                .updatedAt(now)
+                .build();
+        return of(certificate)
+                .type(CertificateType.AMAZON_ISSUED)
+                .issuedAt(now)
+                .domainName(before.domainName())
+                .subjectAlternativeNames(before.subjectAlternativeNames())
+                .domainValidationOptions(validations)
+                .options(before.options())
+                .renewalSummary(old.isPending() ? null : renewal)
+                .build();
     }
 
     private static Stream<String> commonName(X500Principal principal) {

@@ -12,11 +12,13 @@ import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.acm.core.AcmeOrder;
 import io.gantry.control.services.acm.core.StoredCertificate;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.acm.model.CertificateDetail;
 import software.amazon.awssdk.services.acm.model.CertificateStatus;
@@ -29,6 +31,8 @@ import software.amazon.awssdk.services.acm.model.GetCertificateResponse;
 import software.amazon.awssdk.services.acm.model.ListCertificatesRequest;
 import software.amazon.awssdk.services.acm.model.ListCertificatesResponse;
 import software.amazon.awssdk.services.acm.model.RenewalEligibility;
+import software.amazon.awssdk.services.acm.model.RenewalStatus;
+import software.amazon.awssdk.services.acm.model.RenewalSummary;
 import software.amazon.awssdk.services.acm.model.SortOrder;
 
 /** Describes and lists certificates. No operation returns a private key. */
@@ -61,23 +65,50 @@ public final class CertificateReads {
     }
 
     private static CertificateDetail described(RequestContext context, Resource<StoredCertificate> row) {
-        CertificateDetail detail = row.model().detail();
-        boolean expired =
-                detail.notAfter().toEpochMilli() < context.node().clock().nowMillis();
-        return detail.toBuilder()
+        AcmeOrder order = AcmState.orderOf(context.state(), row.id());
+        boolean eligible = order == null
+                ? AcmState.isEligibleForRenewal(context.state(), row)
+                : !row.model().isPending();
+        return withStatus(row.model(), order, context.node().clock().nowMillis())
                 .certificateArn(row.id())
                 .createdAt(Instant.ofEpochMilli(row.createdAtMillis()))
-                .status(expired ? CertificateStatus.EXPIRED : CertificateStatus.ISSUED)
-                .renewalEligibility(
-                        AcmState.isEligibleForRenewal(context.state(), row)
-                                ? RenewalEligibility.ELIGIBLE
-                                : RenewalEligibility.INELIGIBLE)
+                .renewalEligibility(eligible ? RenewalEligibility.ELIGIBLE : RenewalEligibility.INELIGIBLE)
                 .inUseBy(Reference.sourcesOf(context.state(), CERTIFICATES.reference(row.id()))
                         .map(ResourceType::idOf)
                         .map(CertificateReads::balancerOf)
                         .distinct()
                         .toList())
                 .build();
+    }
+
+    /** AWS has only codes for the reasons. No code could name a missing record, so these are sentences. */
+    private static CertificateDetail.Builder withStatus(
+            StoredCertificate stored, @Nullable AcmeOrder order, long nowMillis) {
+        CertificateDetail detail = stored.detail();
+        CertificateDetail.Builder described = detail.toBuilder();
+        if (stored.isPending()) {
+            return described
+                    .status(CertificateStatus.PENDING_VALIDATION)
+                    .failureReason(order == null ? null : order.reason());
+        }
+        if (order != null && order.isRenewing(nowMillis)) {
+            described.renewalSummary(RenewalSummary.builder()
+                    .renewalStatus(
+                            order.reason() == null
+                                    ? RenewalStatus.PENDING_AUTO_RENEWAL
+                                    : RenewalStatus.PENDING_VALIDATION)
+                    .renewalStatusReason(order.reason())
+                    .domainValidationOptions(detail.domainValidationOptions())
+                    .updatedAt(Instant.ofEpochMilli(order.renewAtMillis()))
+                    .build());
+        }
+        return described.status(
+                detail.notAfter().toEpochMilli() < nowMillis ? CertificateStatus.EXPIRED : CertificateStatus.ISSUED);
+    }
+
+    static void requireIssued(StoredCertificate stored) {
+        new ErrorType("RequestInProgressException")
+                .unless(!stored.isPending(), "The certificate has not been issued yet.");
     }
 
     /** Listeners refer to certificates, but AWS names their balancers. */
@@ -87,6 +118,7 @@ public final class CertificateReads {
 
     private static GetCertificateResponse get(RequestContext context, GetCertificateRequest request) {
         StoredCertificate stored = CERTIFICATE.get(context, request).model();
+        requireIssued(stored);
         return GetCertificateResponse.builder()
                 .certificate(stored.certificate())
                 .certificateChain(stored.chain().isEmpty() ? null : stored.chain())

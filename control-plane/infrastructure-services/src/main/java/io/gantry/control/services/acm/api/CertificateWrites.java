@@ -5,12 +5,17 @@ import static io.gantry.control.services.acm.api.KeyMaterial.invalid;
 import static io.gantry.control.services.acm.core.AcmState.CERTIFICATES;
 
 import io.gantry.control.aws.EncryptedResources;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.acm.core.AcmeDomain;
+import io.gantry.control.services.acm.core.AcmeOrder;
 import io.gantry.control.services.acm.core.StoredCertificate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,8 +40,6 @@ import software.amazon.awssdk.services.acm.model.ListTagsForCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RecordType;
 import software.amazon.awssdk.services.acm.model.RemoveTagsFromCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RenewCertificateRequest;
-import software.amazon.awssdk.services.acm.model.RenewalStatus;
-import software.amazon.awssdk.services.acm.model.RenewalSummary;
 import software.amazon.awssdk.services.acm.model.RequestCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RequestCertificateResponse;
 import software.amazon.awssdk.services.acm.model.ResourceRecord;
@@ -50,9 +53,11 @@ public final class CertificateWrites {
     private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
 
     private final NodeTls tls;
+    private final List<AcmeDomain> acmeDomains;
 
-    public CertificateWrites(NodeTls tls) {
+    public CertificateWrites(NodeTls tls, List<AcmeDomain> acmeDomains) {
         this.tls = tls;
+        this.acmeDomains = acmeDomains;
     }
 
     public void declare(ServiceApi service) {
@@ -84,7 +89,7 @@ public final class CertificateWrites {
     }
 
     private static EncryptedResources<StoredCertificate> store(RequestContext context) {
-        return new EncryptedResources<>(context, CERTIFICATES, "InvalidStateException", "InvalidStateException");
+        return OrderStore.encrypted(context, CERTIFICATES);
     }
 
     private static Instant now(RequestContext context) {
@@ -101,10 +106,13 @@ public final class CertificateWrites {
                 token);
     }
 
+    private static String newArn(RequestContext context) {
+        return CERTIFICATE.arn(context.region(), context.node().ids().uuid().toString());
+    }
+
     private static String create(
             RequestContext context, KeyMaterial material, StoredCertificate model, SdkPojo request) {
-        String arn =
-                CERTIFICATE.arn(context.region(), context.node().ids().uuid().toString());
+        String arn = newArn(context);
         return store(context)
                 .put(() -> Resource.of(arn, model).withTags(RequestMembers.tags(request)), material.keyPem())
                 .id();
@@ -159,17 +167,56 @@ public final class CertificateWrites {
                 .findFirst()
                 .orElse(null);
         if (arn == null) {
-            KeyMaterial material = issue(context, names);
-            ValidationMethod method = Objects.requireNonNullElse(request.validationMethod(), ValidationMethod.EMAIL);
-            CertificateDetail detail = issued(context, material)
-                    .domainValidationOptions(names.stream()
-                            .map(name -> validation(context, name, method))
-                            .toList())
-                    .options(request.options())
-                    .build();
-            arn = create(context, material, stored(context, material, detail, token), request);
+            StoredCertificate pending = StoredCertificate.pending(requested(context, request), token);
+            arn = isForAcme(context, names) ? order(context, pending, request) : issueAtOnce(context, pending, request);
         }
         return RequestCertificateResponse.builder().certificateArn(arn).build();
+    }
+
+    private static CertificateDetail requested(RequestContext context, RequestCertificateRequest request) {
+        List<String> names = domainNames(request);
+        ValidationMethod method = Objects.requireNonNullElse(request.validationMethod(), ValidationMethod.EMAIL);
+        return CertificateDetail.builder()
+                .type(CertificateType.AMAZON_ISSUED)
+                .domainName(names.getFirst())
+                .subjectAlternativeNames(names)
+                .keyAlgorithm(KeyAlgorithm.EC_PRIME256_V1)
+                .domainValidationOptions(names.stream()
+                        .map(name -> validation(context, name, method))
+                        .toList())
+                .options(request.options())
+                .build();
+    }
+
+    /** Rejects a mix of names, for which the caller would get a certificate that browsers do not trust. */
+    private boolean isForAcme(RequestContext context, List<String> names) {
+        List<String> others = AcmeDomain.uncovered(
+                acmeDomains, context.node().replica().state(), context.region().account(), names);
+        if (!others.isEmpty() && others.size() < names.size()) {
+            throw invalid(
+                    "The setting acme-domains gives this account some of the names, but not %s. Request a separate certificate for it, or ask the operator to add its domain."
+                            .formatted(others.getFirst()));
+        }
+        return others.isEmpty();
+    }
+
+    private static String order(RequestContext context, StoredCertificate pending, SdkPojo request) {
+        context.requireLevel(AcmState.ACME_LEVEL, ErrorType.VALIDATION);
+        String arn = newArn(context);
+        var order = AcmeOrder.requested(
+                pending.detail().subjectAlternativeNames(), now(context).toEpochMilli());
+        return context.resources(CERTIFICATES)
+                .putWith(commands -> {
+                    commands.add(new ResourceCommands.PutResource(Resource.of(arn, order)));
+                    return Resource.of(arn, pending).withTags(RequestMembers.tags(request));
+                })
+                .id();
+    }
+
+    private String issueAtOnce(RequestContext context, StoredCertificate pending, SdkPojo request) {
+        KeyMaterial material = issue(context, pending.detail().subjectAlternativeNames());
+        CertificateDetail detail = CertificateDetails.reissued(pending, material.certificate(), now(context));
+        return create(context, material, stored(context, material, detail, pending.idempotencyToken()), request);
     }
 
     private static void validate(RequestCertificateRequest request) {
@@ -185,7 +232,7 @@ public final class CertificateWrites {
         }
     }
 
-    /** Nothing is validated. Templates expect a record for each name, so there is one. */
+    /** Templates expect a record for each name, so there is one. No authority reads it. */
     private static DomainValidation validation(RequestContext context, String name, ValidationMethod method) {
         String domain = name.replace("*.", "");
         String label = '_'
@@ -196,7 +243,7 @@ public final class CertificateWrites {
                 .domainName(name)
                 .validationDomain(name)
                 .validationMethod(method)
-                .validationStatus(DomainStatus.SUCCESS)
+                .validationStatus(DomainStatus.PENDING_VALIDATION)
                 .resourceRecord(method != ValidationMethod.DNS ? null : validationRecord(domain, label))
                 .build();
     }
@@ -231,32 +278,31 @@ public final class CertificateWrites {
         return name.equals(host) || name.equals(host.replaceFirst("^[^.]*", "*"));
     }
 
-    private static CertificateDetail.Builder issued(RequestContext context, KeyMaterial material) {
-        return CertificateDetails.of(material.certificate())
-                .type(CertificateType.AMAZON_ISSUED)
-                .issuedAt(now(context));
-    }
-
     private void renew(RequestContext context, RenewCertificateRequest request) {
-        CertificateDetail old = CERTIFICATE.get(context, request).model().detail();
-        if (old.type() == CertificateType.IMPORTED) {
+        StoredCertificate old = CERTIFICATE.get(context, request).model();
+        if (old.detail().type() == CertificateType.IMPORTED) {
             throw invalid("An imported certificate is renewed by importing it again.");
         }
-        KeyMaterial material = issue(context, old.subjectAlternativeNames());
-        CertificateDetail detail = issued(context, material)
-                .domainValidationOptions(old.domainValidationOptions())
-                .options(old.options())
-                .renewalSummary(RenewalSummary.builder()
-                        .renewalStatus(RenewalStatus.SUCCESS)
-                        .domainValidationOptions(old.domainValidationOptions())
-                        .updatedAt(now(context))
-                        .build())
-                .build();
+        CertificateReads.requireIssued(old);
+        if (AcmState.orderOf(context.state(), request.certificateArn()) != null) {
+            long now = now(context).toEpochMilli();
+            context.resources(AcmState.ORDERS)
+                    .update(
+                            request.certificateArn(),
+                            row -> row.withModel(row.model().renewalRequested(now)));
+            return;
+        }
+        KeyMaterial material = issue(context, old.detail().subjectAlternativeNames());
+        CertificateDetail detail = CertificateDetails.reissued(old, material.certificate(), now(context));
         StoredCertificate model = stored(context, material, detail, null);
         store(context).put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
     }
 
     private static void delete(RequestContext context, DeleteCertificateRequest request) {
-        store(context).delete(request.certificateArn());
+        if (AcmState.orderOf(context.state(), request.certificateArn()) == null) {
+            store(context).delete(request.certificateArn());
+        } else {
+            new OrderStore(context).delete(request.certificateArn());
+        }
     }
 }

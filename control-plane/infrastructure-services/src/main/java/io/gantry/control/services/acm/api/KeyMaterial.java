@@ -40,7 +40,9 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
         // A file with the full chain begins with the certificate itself.
         issuers.removeAll(own);
         var material = new KeyMaterial(own.getFirst(), privateKey(key), List.copyOf(issuers));
-        material.validateKey();
+        if (!material.isKeyCertified()) {
+            throw invalid("The private key does not match the public key of the certificate.");
+        }
         material.validateChain();
         return material;
     }
@@ -55,7 +57,7 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
         return new String(file, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1);
     }
 
-    private static List<X509Certificate> certificates(byte[] file, String noun) {
+    static List<X509Certificate> certificates(byte[] file, String noun) {
         var found = new ArrayList<X509Certificate>();
         String text = text(file);
         try {
@@ -100,21 +102,17 @@ record KeyMaterial(X509Certificate certificate, PrivateKey key, List<X509Certifi
         }
     }
 
-    private void validateKey() {
+    boolean isKeyCertified() {
         String algorithm =
                 CertificateDetails.keyAlgorithm(certificate).startsWith("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
-        boolean matches;
         try {
             var signature = Signature.getInstance(algorithm);
             signature.initSign(key);
             byte[] signed = signature.sign();
             signature.initVerify(certificate.getPublicKey());
-            matches = signature.verify(signed);
+            return signature.verify(signed);
         } catch (GeneralSecurityException otherKind) {
-            matches = false;
-        }
-        if (!matches) {
-            throw invalid("The private key does not match the public key of the certificate.");
+            return false;
         }
     }
 

@@ -1,4 +1,4 @@
-/** Renews certificates on the leader. */
+/** Orders and renews certificates on the leader. */
 @NullMarked
 package io.gantry.control.services.acm.controller;
 

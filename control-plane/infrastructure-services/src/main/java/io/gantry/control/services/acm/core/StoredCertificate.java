@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.acm.model.CertificateType;
  * A certificate. Its private key is an encrypted value, in PKCS #8 and PEM.
  *
  * @param detail without the members that depend on the time or on other resources
- * @param certificate in PEM
+ * @param certificate in PEM; empty, like the key version, until the ACME authority has issued it
  * @param chain the issuers in PEM; may be empty
  * @param keyVersion identifies the encrypted value
  * @param idempotencyToken that of the request, if it had one
@@ -25,15 +25,23 @@ public record StoredCertificate(
         implements EncryptedValues.Owner {
     private static final Duration RENEWAL_PERIOD = Duration.ofDays(60);
 
-    /** When its managed renewal is due; 0 for an imported certificate. */
+    public static StoredCertificate pending(CertificateDetail detail, @Nullable String idempotencyToken) {
+        return new StoredCertificate(detail, "", "", "", idempotencyToken);
+    }
+
+    public boolean isPending() {
+        return certificate.isEmpty();
+    }
+
+    /** When the installation's authority would renew it; 0 for an imported or pending certificate. */
     long renewAtMillis() {
-        return detail.type() == CertificateType.AMAZON_ISSUED
+        return detail.type() == CertificateType.AMAZON_ISSUED && !isPending()
                 ? detail.notAfter().minus(RENEWAL_PERIOD).toEpochMilli()
                 : 0;
     }
 
     @Override
     public List<String> versionIds() {
-        return List.of(keyVersion);
+        return isPending() ? List.of() : List.of(keyVersion);
     }
 }

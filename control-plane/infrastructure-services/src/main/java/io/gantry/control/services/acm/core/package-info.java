@@ -1,4 +1,4 @@
-/** The rows of Certificate Manager. Pure. */
+/** The rows of Certificate Manager, and the decisions about ACME orders. Pure. */
 @NullMarked
 package io.gantry.control.services.acm.core;
 

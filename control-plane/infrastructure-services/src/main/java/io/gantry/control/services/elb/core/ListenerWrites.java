@@ -6,6 +6,7 @@ import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.acm.core.StoredCertificate;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import io.gantry.control.services.elb.core.ElbState.GroupRow;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
@@ -39,19 +40,26 @@ final class ListenerWrites {
         ElbState.rules(tx, row.id())
                 .forEach(rule -> actions.addAll(rule.model().rule().actions()));
         Rejected rejected = validate(tx, listener, actions);
-rejected = rejected == null ? SharedBalancers.validate(tx, listener) : rejected;
-if (rejected != null) {
+        rejected = rejected == null ? SharedBalancers.validate(tx, listener) : rejected;
+        if (rejected != null) {
             return rejected;
         }
         List<String> references =
                 references(ElbState.BALANCERS.reference(listener.loadBalancerArn()), listener.defaultActions());
         for (String arn : row.model().allCertificates()) {
-            if (AcmState.CERTIFICATES.find(tx, arn) == null) {
+            Resource<StoredCertificate> certificate = AcmState.CERTIFICATES.find(tx, arn);
+            if (certificate == null) {
                 return new Rejected("CertificateNotFound", "Certificate '%s' not found".formatted(arn));
+            }
+            if (certificate.model().isPending()) {
+                return new Rejected(
+                        "UnsupportedCertificate", "The certificate '%s' has not been issued yet".formatted(arn));
             }
             references.add(AcmState.CERTIFICATES.reference(arn));
         }
-        Reply reply = ElbState.LISTENERS.put(tx, row.withReferences(references)); SharedBalancers.updatePorts(tx, listener.loadBalancerArn()); return reply;
+        Reply reply = ElbState.LISTENERS.put(tx, row.withReferences(references));
+        SharedBalancers.updatePorts(tx, listener.loadBalancerArn());
+        return reply;
     }
 
     static Reply putRule(Tx tx, Resource<RuleRow> row) {
@@ -78,9 +86,11 @@ if (rejected != null) {
             }
         }
         Resource<ListenerRow> row = ElbState.LISTENERS.find(tx, arn);
-Reply reply = ElbState.LISTENERS.delete(tx, arn);
-if (row != null) { SharedBalancers.updatePorts(tx, row.model().listener().loadBalancerArn()); }
-return reply;
+        Reply reply = ElbState.LISTENERS.delete(tx, arn);
+        if (row != null) {
+            SharedBalancers.updatePorts(tx, row.model().listener().loadBalancerArn());
+        }
+        return reply;
     }
 
     /** Removes all rules from the table before it stores any, so that they can swap priorities. */

@@ -111,6 +111,10 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
             if (next == change.step() && age > MAX_CHANGE_MILLIS) {
                 return result.failed("Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
             }
+            String waitReason = context.waitReason();
+            if (next == Step.STABILIZE && waitReason != null) {
+                return result.waiting(run.mask(secrets(input, previous)).apply(waitReason));
+            }
             return next == null ? result.completed(input.skipReason()) : result.continueAt(next);
         } catch (RuntimeException failure) {
             if (PhaseRun.isTransient(failure) && (age <= MAX_CHANGE_MILLIS || !run.owns(row))) {

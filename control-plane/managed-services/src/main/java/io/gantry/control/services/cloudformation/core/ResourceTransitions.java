@@ -134,6 +134,14 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
                 : next;
     }
 
+    /** Continues to poll, with an event unless the last one gave the same reason. */
+    public ResourceRow waiting(String reason) {
+        ResourceRow next = continueAt(Step.STABILIZE);
+        return row.report() != null && reason.equals(row.report().reason())
+                ? next
+                : report(next, row.subject(), verb(change().action()) + "_IN_PROGRESS", reason);
+    }
+
     public ResourceRow completed(@Nullable String reason) {
         PhysicalResource instance = row.subject();
         ResourceRow next = change().action() == Action.DELETE

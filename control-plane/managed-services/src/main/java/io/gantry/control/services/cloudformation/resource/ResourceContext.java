@@ -68,6 +68,7 @@ public final class ResourceContext {
     private final ObjectNode attributes;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private String id;
+    private @Nullable String waitReason;
 
     /** Takes properties from {@link ResourceHandler#prepare}, and an empty id before creation. */
     public ResourceContext(
@@ -171,6 +172,15 @@ public final class ResourceContext {
     /** The ARN of a resource in the stack's account and region. */
     public String arn(String service, String resource) {
         return new Arn(service, stack.region().region(), stack.region().account(), resource).toString();
+    }
+
+    /** Says in the stack's events why the resource is not stable yet. */
+    public void setWaitReason(@Nullable String reason) {
+        waitReason = reason;
+    }
+
+    public @Nullable String waitReason() {
+        return waitReason;
     }
 
     /** Fills a builder from the properties. */
