@@ -16,6 +16,7 @@ import io.gantry.control.services.acm.acme.AcmeSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -83,7 +84,7 @@ final class Pebble implements AutoCloseable {
         client = new CaBundle(List.of(authority.certificate()))
                 .configure(HttpClient.newBuilder())
                 .build();
-        front = HttpsServer.create(new InetSocketAddress("127.0.0.1", port + 2), 0);
+        front = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 2), 0);
         front.setHttpsConfigurator(new HttpsConfigurator(tls.peerContext()));
         front.createContext("/", this::answer);
         front.start();

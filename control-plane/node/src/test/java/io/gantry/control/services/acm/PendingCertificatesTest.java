@@ -17,6 +17,7 @@ import io.gantry.control.services.acm.acme.AcmeSettings;
 import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.elb.ElbFixture;
 import io.gantry.control.services.route53.core.ZoneRenderer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -179,7 +180,7 @@ class PendingCertificatesTest {
     @CsvSource({"192.0.2.1,192.0.2.1,53", "::1,::1,53", "[::1]:5353,::1,5353", "[::1],::1,53"})
     void theResolverHasAnOptionalPort(String text, String address, int port) {
         assertThat(settings(Map.of("GANTRY_ACME_RESOLVER", text)).resolver())
-                .isEqualTo(new InetSocketAddress(address, port));
+                .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral(address), port));
     }
 
     @ParameterizedTest

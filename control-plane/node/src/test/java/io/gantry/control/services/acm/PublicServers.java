@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -40,8 +41,9 @@ final class PublicServers implements AutoCloseable {
     volatile boolean blocksAuthority;
 
     private final Supplier<State> state;
-    private final DatagramSocket dns = new DatagramSocket(new InetSocketAddress("127.0.0.1", dnsPort));
-    private final HttpServer http = HttpServer.create(new InetSocketAddress(WORKER, 80), 0);
+    private final DatagramSocket dns =
+            new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort));
+    private final HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(WORKER), 80), 0);
 
     PublicServers(Supplier<State> state) throws IOException {
         this.state = state;

@@ -88,9 +88,9 @@ public record AcmeOrder(
         return Check.present(attempt, "attempt");
     }
 
-    /** What workers must publish for it. */
+    /** What workers must publish for it. The probes stay until challenges replace them, which keeps port 80 open. */
     List<Challenge> challenges() {
-        return current().phase == Phase.CHECKING
+        return current().challenges.isEmpty()
                 ? names.stream().flatMap(name -> probes(name).stream()).toList()
                 : current().challenges;
     }
