@@ -1,7 +1,5 @@
 package io.gantry.bench;
 
-import io.gantry.common.traffic.SharedPort;
-
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig;
@@ -10,6 +8,7 @@ import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.ListenerRule;
+import io.gantry.common.traffic.SharedPort;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.network.BalancerFronts;
@@ -29,15 +28,18 @@ final class DataPlane {
     private final DataPlaneProcess process;
     private final Certificate certificate;
     private final String address;
-    private final String sharedAddress; private final int sharedPort; private long sequence;
+    private final String sharedAddress;
+    private final int sharedPort;
+    private long sequence;
 
-    DataPlane(Scratch scratch, Certificate certificate) throws IOException { sharedPort = Scratch.freePorts(2);
+    DataPlane(Scratch scratch, Certificate certificate) throws IOException {
+        sharedPort = Scratch.freePorts(2);
         this.certificate = certificate;
         process = new DataPlaneProcess(scratch.file("worker"));
         long pid = ProcessHandle.current().pid();
         address = "127.76." + (pid >> 8 & 255) + '.' + (pid & 255);
         sharedAddress = address.replace("127.76.", "127.75.");
-scratch.atTheEnd(() -> {
+        scratch.atTheEnd(() -> {
             try {
                 process.stop();
             } catch (IOException | InterruptedException failure) {
@@ -56,9 +58,11 @@ scratch.atTheEnd(() -> {
     }
 
     /** The same balancer through the ports that it shares with another. */
-ProxyUnderTest shared(ProxyUnderTest own) { return new ProxyUnderTest(own.process(), sharedAddress, sharedPort, sharedPort + 1); }
+    ProxyUnderTest shared(ProxyUnderTest own) {
+        return new ProxyUnderTest(own.process(), sharedAddress, sharedPort, sharedPort + 1);
+    }
 
-/** Leaves only this target. */
+    /** Leaves only this target. */
     BalancerConfig forwardTo(int port) throws IOException {
         var target = new TargetGroupConfig.Target("t" + port, Haproxy.LOOPBACK, port, true, false, true);
         return forwardTo(KeyedList.of(List.of(target), TargetGroupConfig.Target::key));
@@ -80,20 +84,33 @@ ProxyUnderTest shared(ProxyUnderTest own) { return new ProxyUnderTest(own.proces
                 Map.of("idle_timeout.timeout_seconds", "600"),
                 List.of(
                         listener(Protocol.HTTP, HTTP, List.of()),
-                        listener(Protocol.HTTPS, HTTPS, List.of(certificate)), listener(Protocol.HTTP, sharedPort, List.of()), listener(Protocol.HTTPS, sharedPort + 1, List.of(certificate))),
+                        listener(Protocol.HTTPS, HTTPS, List.of(certificate)),
+                        listener(Protocol.HTTP, sharedPort, List.of()),
+                        listener(Protocol.HTTPS, sharedPort + 1, List.of(certificate))),
                 KeyedList.of(List.of(group), TargetGroupConfig::arn));
-        var other = new BalancerConfig("other", config.type(), "vpc", Map.of(), config.listeners().subList(2, 4), List.of());
-process.desire(++sequence, List.of(node("node", address, config, sharedAddress), node("other", "", other, "other.test")), List.of(sharedAddress));
-return config;
+        var other = new BalancerConfig(
+                "other", config.type(), "vpc", Map.of(), config.listeners().subList(2, 4), List.of());
+        process.desire(
+                ++sequence,
+                List.of(node("node", address, config, sharedAddress), node("other", "", other, "other.test")),
+                List.of(sharedAddress));
+        return config;
     }
 
     private WiredBalancerNode node(String id, String ownAddress, BalancerConfig config, String name) {
-var shared = new BalancerNode.Shared("account", List.of(name), List.of(new SharedPort(sharedPort, Protocol.HTTP), new SharedPort(sharedPort + 1, Protocol.HTTPS)), false);
-var ingress = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
-return new WiredBalancerNode(new BalancerNode(id, ownAddress, ingress, List.of(id), config, shared), ownAddress.isEmpty() ? null : "/proc/self/ns/net", null);
-}
+        var shared = new BalancerNode.Shared(
+                "account",
+                List.of(name),
+                List.of(new SharedPort(sharedPort, Protocol.HTTP), new SharedPort(sharedPort + 1, Protocol.HTTPS)),
+                false);
+        var ingress = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
+        return new WiredBalancerNode(
+                new BalancerNode(id, ownAddress, ingress, List.of(id), config, shared),
+                ownAddress.isEmpty() ? null : "/proc/self/ns/net",
+                null);
+    }
 
-private static Listener listener(Protocol protocol, int port, List<Certificate> certificates) {
+    private static Listener listener(Protocol protocol, int port, List<Certificate> certificates) {
         var forward = new ListenerRule.Forward(List.of(new ListenerRule.Weighted(GROUP, 1)), 0);
         var rules = new ArrayList<ListenerRule>();
         for (int rule = 1; rule <= ProxyUnderTest.RULES; rule++) {

@@ -74,7 +74,8 @@ final class ProxyBench implements Callable<Integer> {
             report.add("first response after the start", "ms", List.of(Measured.millisSince(began)), List.of());
 
             var wrk = new Wrk(scratch);
-            requests(report, wrk, ours, theirs); sharedPort(report, wrk, dataPlane.shared(ours), ours);
+            requests(report, wrk, ours, theirs);
+            sharedPort(report, wrk, dataPlane.shared(ours), ours);
             report.add(
                     idle + " idle connections, resident memory",
                     "MiB",
@@ -108,14 +109,19 @@ final class ProxyBench implements Callable<Integer> {
     }
 
     private void sharedPort(Report report, Wrk wrk, ProxyUnderTest shared, ProxyUnderTest own) throws Exception {
-for (boolean tls : List.of(false, true)) {
-// A second kind of channel makes the compiler start again.
-wrk.run(shared.url(tls), Duration.ofSeconds(warmUpSeconds).dividedBy(2).plusSeconds(1));
-report.compare((tls ? "HTTPS" : "HTTP") + " through a shared port, beside its own", contender(wrk, shared, tls), contender(wrk, own, tls));
-}
-}
+        for (boolean tls : List.of(false, true)) {
+            // A second kind of channel makes the compiler start again.
+            wrk.run(
+                    shared.url(tls),
+                    Duration.ofSeconds(warmUpSeconds).dividedBy(2).plusSeconds(1));
+            report.compare(
+                    (tls ? "HTTPS" : "HTTP") + " through a shared port, beside its own",
+                    contender(wrk, shared, tls),
+                    contender(wrk, own, tls));
+        }
+    }
 
-/** Compares the same process with many changing targets and with one, in turns. */
+    /** Compares the same process with many changing targets and with one, in turns. */
     private void deployment(Report report, Wrk wrk, ProxyUnderTest ours, DataPlane dataPlane, int targetPort)
             throws Exception {
         Contender load = contender(wrk, ours, false);

@@ -1,7 +1,5 @@
 package io.gantry.common.acs;
 
-import java.util.Map;
-
 import static java.util.Objects.requireNonNull;
 
 import io.gantry.common.dns.DnsConfig;
@@ -18,6 +16,7 @@ import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -395,11 +394,21 @@ public sealed interface AcsMessage {
             List<VpcNetwork> vpcs,
             List<BalancerNode> balancers,
             DnsConfig dns,
-            List<ServiceConnectNamespace> serviceConnect, Map<String, String> challenges, long sequence) implements AcsMessage {
-public GantryNetworkMessage(List<VpcNetwork> vpcs, List<BalancerNode> balancers, DnsConfig dns, List<ServiceConnectNamespace> serviceConnect, long sequence) {
-this(vpcs, balancers, dns, serviceConnect, Map.of(), sequence); }
+            List<ServiceConnectNamespace> serviceConnect,
+            Map<String, String> challenges,
+            long sequence)
+            implements AcsMessage {
+        public GantryNetworkMessage(
+                List<VpcNetwork> vpcs,
+                List<BalancerNode> balancers,
+                DnsConfig dns,
+                List<ServiceConnectNamespace> serviceConnect,
+                long sequence) {
+            this(vpcs, balancers, dns, serviceConnect, Map.of(), sequence);
+        }
 
-public GantryNetworkMessage { challenges = Objects.requireNonNullElse(challenges, Map.of());
+        public GantryNetworkMessage {
+            challenges = Objects.requireNonNullElse(challenges, Map.of());
             vpcs = KeyedList.immutable(vpcs);
             balancers = KeyedList.immutable(balancers);
             dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);

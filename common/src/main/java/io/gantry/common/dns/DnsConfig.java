@@ -1,9 +1,8 @@
 package io.gantry.common.dns;
 
-import java.util.Objects;
-
 import io.gantry.common.patch.KeyedList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The zones of one worker's name servers. Each zone is sent once, and referred to by its index.
@@ -27,11 +26,13 @@ public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> pub
     public record VpcZones(int vni, List<Integer> privateZones, List<Integer> publicZones) {}
 
     /** An address is healthy while it, or the local address behind it, accepts TCP connections on a port. */
-public record Check(String address, String local, int port) {}
+    public record Check(String address, String local, int port) {}
 
-public DnsConfig { checks = Objects.requireNonNullElse(checks, List.of()); }
+    public DnsConfig {
+        checks = Objects.requireNonNullElse(checks, List.of());
+    }
 
-/** The zones of one name server, in the order of their names. */
+    /** The zones of one name server, in the order of their names. */
     public List<Zone> select(List<Integer> indexes) {
         return KeyedList.of(indexes.stream().map(zones::get).toList(), Zone::name);
     }

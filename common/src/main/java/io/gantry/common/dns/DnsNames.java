@@ -2,7 +2,6 @@ package io.gantry.common.dns;
 
 import java.util.ArrayList;
 import java.util.List;
-
 import java.util.Locale;
 
 /** Compares domain names. */
@@ -20,10 +19,12 @@ public final class DnsNames {
         return name.equals(domain) || name.endsWith('.' + domain);
     }
 
-/** The domains above a name without a final dot, the closest first. */
-public static List<String> domainsOf(String name) {
-var domains = new ArrayList<String>();
-for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) { domains.add(name.substring(dot + 1)); }
-return domains;
-}
+    /** The domains above a name without a final dot, the closest first. */
+    public static List<String> domainsOf(String name) {
+        var domains = new ArrayList<String>();
+        for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+            domains.add(name.substring(dot + 1));
+        }
+        return domains;
+    }
 }

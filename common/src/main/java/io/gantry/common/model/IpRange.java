@@ -100,20 +100,21 @@ public record IpRange(BigInteger network, int bits, int prefix) {
     }
 
     /** The usual text of an address; for IPv6 that of RFC 5952, without a scope. */
-public static String format(InetAddress address) {
-IpRange host = of(address);
-String full = host.toString().replaceFirst("/.*", "");
-for (int zeros = 8; host.isIpv6() && zeros > 1; zeros--) {
-  String text = ':' + full + ':';
-  int start = text.indexOf(":0".repeat(zeros) + ':');
-  if (start >= 0) {
-    return text.substring(Math.min(1, start), start) + "::" + text.substring(start + 2 * zeros + 1).replaceFirst(":$", "");
-  }
-}
-return full;
-}
+    public static String format(InetAddress address) {
+        IpRange host = of(address);
+        String full = host.toString().replaceFirst("/.*", "");
+        for (int zeros = 8; host.isIpv6() && zeros > 1; zeros--) {
+            String text = ':' + full + ':';
+            int start = text.indexOf(":0".repeat(zeros) + ':');
+            if (start >= 0) {
+                return text.substring(Math.min(1, start), start) + "::"
+                        + text.substring(start + 2 * zeros + 1).replaceFirst(":$", "");
+            }
+        }
+        return full;
+    }
 
-/** The dotted form of an IPv4 address. */
+    /** The dotted form of an IPv4 address. */
     public static String format(long ip) {
         return (ip >> 24) + "." + ((ip >> 16) & 255) + "." + ((ip >> 8) & 255) + "." + (ip & 255);
     }

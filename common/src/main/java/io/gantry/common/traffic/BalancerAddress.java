@@ -1,12 +1,12 @@
 package io.gantry.common.traffic;
 
-import java.util.ArrayList;
-import java.net.InetAddress;
 import io.gantry.common.model.IpRange;
+import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * An address of a worker's machine, on which it serves the internet-facing balancers.
@@ -20,7 +20,10 @@ public record BalancerAddress(String published, String local) {
     /** Followed by a number from 1, as one attribute would be too short for all. */
     private static final String ATTRIBUTE = "gantry.network.balancer-address.";
 
-    private static final List<IpRange> UNUSABLE = Stream.of("0.0.0.0/8", "224.0.0.0/3", "::/128", "fe80::/10", "ff00::/8").map(IpRange::parse).toList();
+    private static final List<IpRange> UNUSABLE = Stream.of(
+                    "0.0.0.0/8", "224.0.0.0/3", "::/128", "fe80::/10", "ff00::/8")
+            .map(IpRange::parse)
+            .toList();
 
     /** Reads {@code ADDRESS} or {@code PUBLIC=LOCAL}, or throws an {@link IllegalArgumentException}. */
     public static BalancerAddress parse(String text) {
@@ -37,7 +40,8 @@ public record BalancerAddress(String published, String local) {
         IpRange range = IpRange.block(bare + (bare.contains(":") ? "/128" : "/32"));
         if (range == null || UNUSABLE.stream().anyMatch(each -> each.contains(range))) {
             throw new IllegalArgumentException(
-                    "expected one address of this machine, such as 203.0.113.5 or 2001:db8::5, or PUBLIC=LOCAL behind NAT, not '%s'".formatted(text.strip()));
+                    "expected one address of this machine, such as 203.0.113.5 or 2001:db8::5, or PUBLIC=LOCAL behind NAT, not '%s'"
+                            .formatted(text.strip()));
         }
         return IpRange.format(InetAddress.ofLiteral(bare));
     }

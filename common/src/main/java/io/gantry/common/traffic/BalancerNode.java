@@ -1,9 +1,8 @@
 package io.gantry.common.traffic;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gantry.common.model.VpcNetwork;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns a balancer to a worker.
@@ -16,17 +15,23 @@ import java.util.List;
  * @param shared null if it is not served on the worker's addresses
  */
 public record BalancerNode(
-        String id, String address, List<VpcNetwork.Rule> ingress, List<String> nodes, BalancerConfig config, @Nullable Shared shared) {
-/**
- * How a balancer is served on the worker's {@link BalancerAddress}es.
- *
- * @param names those that it owns, in lower case and without a final dot; {@code *.} stands for all names below
- */
-public record Shared(String account, List<String> names, List<SharedPort> ports, boolean ipv6) {}
+        String id,
+        String address,
+        List<VpcNetwork.Rule> ingress,
+        List<String> nodes,
+        BalancerConfig config,
+        @Nullable Shared shared) {
+    /**
+     * How a balancer is served on the worker's {@link BalancerAddress}es.
+     *
+     * @param names those that it owns, in lower case and without a final dot; {@code *.} stands for all names below
+     */
+    public record Shared(String account, List<String> names, List<SharedPort> ports, boolean ipv6) {}
 
-public BalancerNode(String id, String address, List<VpcNetwork.Rule> ingress, List<String> nodes, BalancerConfig config) {
-this(id, address, ingress, nodes, config, null);
-}
+    public BalancerNode(
+            String id, String address, List<VpcNetwork.Rule> ingress, List<String> nodes, BalancerConfig config) {
+        this(id, address, ingress, nodes, config, null);
+    }
 
     /** The attribute with the CIDR of the balancer addresses that a worker can serve. */
     public static final String RANGE_ATTRIBUTE = "gantry.network.balancer-range";

@@ -1,6 +1,7 @@
 package io.gantry.common.traffic;
 
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+
 /** A listener's port on the {@link BalancerAddress}es of workers. */
 public record SharedPort(int number, Protocol protocol) {
     /** Whether a connection begins with a server name or a {@code Host}, so that balancers can share the port. */
@@ -18,6 +19,7 @@ public record SharedPort(int number, Protocol protocol) {
 
     public boolean conflictsWith(SharedPort other) {
         return number == other.number
-                && ((usesUdp() && other.usesUdp()) || (usesTcp() && other.usesTcp() && !(carriesNames() && other.carriesNames())));
+                && ((usesUdp() && other.usesUdp())
+                        || (usesTcp() && other.usesTcp() && !(carriesNames() && other.carriesNames())));
     }
 }

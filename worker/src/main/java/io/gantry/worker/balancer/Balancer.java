@@ -1,7 +1,5 @@
 package io.gantry.worker.balancer;
 
-import io.vertx.core.Vertx;
-
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
@@ -13,6 +11,7 @@ import io.gantry.worker.balancer.core.TrafficCounter;
 import io.gantry.worker.balancer.core.WeightedChoice;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.HashMap;
@@ -51,13 +50,16 @@ final class Balancer {
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
     private List<TargetGroupConfig> applied = List.of();
-    private KeyedList<TargetReport> reported = KeyedList.empty(); private final ContextInternal context; private @Nullable Network handover;
+    private KeyedList<TargetReport> reported = KeyedList.empty();
+    private final ContextInternal context;
+    private @Nullable Network handover;
 
     Balancer(BalancerServer.Environment environment, ContextInternal context) {
         this.environment = environment;
         host = new Network(context);
-        this.context = context; vpc = onSameThread(environment.vpc(), context);
-idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
+        this.context = context;
+        vpc = onSameThread(environment.vpc(), context);
+        idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
             long now = nowMillis();
             List.copyOf(timed).forEach(each -> each.checkTimeout(now));
             pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
@@ -66,17 +68,22 @@ idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
     }
 
     /** A socket keeps the namespace that it was made in, so all sides can share one thread. */
-private static Network onSameThread(Vertx vertx, ContextInternal context) {
-return new Network(((VertxInternal) vertx).contextBuilder().withEventLoop(context.nettyEventLoop()).build());
-}
+    private static Network onSameThread(Vertx vertx, ContextInternal context) {
+        return new Network(((VertxInternal) vertx)
+                .contextBuilder()
+                .withEventLoop(context.nettyEventLoop())
+                .build());
+    }
 
-/** Where listeners get the connections of shared ports. */
-Network handover(SharedPortServer server) {
-if (handover == null) { handover = onSameThread(server.vertx(), context); }
-return handover;
-}
+    /** Where listeners get the connections of shared ports. */
+    Network handover(SharedPortServer server) {
+        if (handover == null) {
+            handover = onSameThread(server.vertx(), context);
+        }
+        return handover;
+    }
 
-/** Monotonic and positive. */
+    /** Monotonic and positive. */
     static long nowMillis() {
         return 1 + (System.nanoTime() - ORIGIN_NANOS) / 1_000_000;
     }

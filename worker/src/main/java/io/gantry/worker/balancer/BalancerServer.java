@@ -1,15 +1,10 @@
 package io.gantry.worker.balancer;
 
-
-
-
-import java.util.function.Predicate;
-import io.gantry.common.traffic.SharedPort;
-
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.SharedPort;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.Attributes;
@@ -29,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,23 +78,28 @@ public final class BalancerServer {
 
         /** As {@link #VPC}, on ports that the kernel chooses. */
         VPC_EPHEMERAL,
-/** As a {@link Sharing} says. */
-SHARED }
+        /** As a {@link Sharing} says. */
+        SHARED
+    }
 
     /**
- * The listeners that are also served on the addresses of the machine.
- *
- * @param ports those of the listeners
- * @param udp the sockets of the UDP listeners, which are not shared
- */
-public record Sharing(SharedPortServer server, String nodeId, List<SharedPort> ports, Set<SharedPortServer.Endpoint> udp) {}
+     * The listeners that are also served on the addresses of the machine.
+     *
+     * @param ports those of the listeners
+     * @param udp the sockets of the UDP listeners, which are not shared
+     */
+    public record Sharing(
+            SharedPortServer server, String nodeId, List<SharedPort> ports, Set<SharedPortServer.Endpoint> udp) {}
 
-/** The port that a listener has bound. */
+    /** The port that a listener has bound. */
     public record BoundPort(boolean udp, int listenerPort, int port) {}
 
     private record Binding(Side side, Protocol protocol, int port, SharedPortServer.@Nullable Endpoint endpoint) {}
 
-    private record Applied(BalancerConfig config, Set<Side> sides, @Nullable Sharing sharing) {}
+    private record Applied(
+            BalancerConfig config,
+            Set<Side> sides,
+            @Nullable Sharing sharing) {}
 
     private final Environment environment;
     private final ContextInternal context;
@@ -126,10 +127,15 @@ public record Sharing(SharedPortServer server, String nodeId, List<SharedPort> p
     }
 
     /** As {@link #apply(BalancerConfig)}, with each listener on these sides. */
-    public Future<Void> apply(BalancerConfig config, Set<Side> sides) { return apply(config, sides, null); }
+    public Future<Void> apply(BalancerConfig config, Set<Side> sides) {
+        return apply(config, sides, null);
+    }
 
-/** The same, and on the addresses of the machine. */
-public Future<Void> apply(BalancerConfig config, Set<Side> sides, @Nullable Sharing sharing) { return inOrder(() -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config, sides, sharing)); }
+    /** The same, and on the addresses of the machine. */
+    public Future<Void> apply(BalancerConfig config, Set<Side> sides, @Nullable Sharing sharing) {
+        return inOrder(
+                () -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config, sides, sharing));
+    }
 
     /**
      * Stops accepting connections until the next {@link #apply}. Requests under way get the grace period to finish; the
@@ -203,7 +209,8 @@ public Future<Void> apply(BalancerConfig config, Set<Side> sides, @Nullable Shar
         Applied before = applied;
         applied = null;
         KeyedList.Difference<Listener> change = before != null
-                        && before.sides().equals(sides) && Objects.equals(before.sharing(), sharing)
+                        && before.sides().equals(sides)
+                        && Objects.equals(before.sharing(), sharing)
                         && before.config().attributes().equals(config.attributes())
                 ? KeyedList.difference(before.config().listeners(), config.listeners())
                 : null;
@@ -220,50 +227,71 @@ public Future<Void> apply(BalancerConfig config, Set<Side> sides, @Nullable Shar
                             "listener on port " + listener.port() + ": " + failure, failure))));
         });
         results.add(unbound);
-        return Future.join(results).andThen(all -> applied = all.succeeded() ? new Applied(config, sides, sharing) : null);
+        return Future.join(results)
+                .andThen(all -> applied = all.succeeded() ? new Applied(config, sides, sharing) : null);
     }
 
-    private static Map<Binding, Listener> bindings(List<Listener> listeners, Set<Side> sides, @Nullable Sharing sharing) {
+    private static Map<Binding, Listener> bindings(
+            List<Listener> listeners, Set<Side> sides, @Nullable Sharing sharing) {
         Map<Binding, Listener> bindings = new LinkedHashMap<>();
         for (Listener listener : listeners) {
             for (Protocol protocol : listener.protocol() == Protocol.TCP_UDP
                     ? List.of(Protocol.TCP, Protocol.UDP)
                     : List.of(listener.protocol())) {
                 sides.forEach(side -> bindings.put(new Binding(side, protocol, listener.port(), null), listener));
-if (sharing == null || !sharing.ports().contains(new SharedPort(listener.port(), listener.protocol()))) { continue; }
-if (protocol == Protocol.UDP) {
-sharing.udp().stream().filter(each -> each.listenerPort() == listener.port()).forEach(each -> bindings.put(new Binding(Side.SHARED, protocol, listener.port(), each), listener));
-} else { bindings.put(new Binding(Side.SHARED, protocol, listener.port(), null), listener); }
+                if (sharing == null
+                        || !sharing.ports().contains(new SharedPort(listener.port(), listener.protocol()))) {
+                    continue;
+                }
+                if (protocol == Protocol.UDP) {
+                    sharing.udp().stream()
+                            .filter(each -> each.listenerPort() == listener.port())
+                            .forEach(each ->
+                                    bindings.put(new Binding(Side.SHARED, protocol, listener.port(), each), listener));
+                } else {
+                    bindings.put(new Binding(Side.SHARED, protocol, listener.port(), null), listener);
+                }
             }
         }
         return bindings;
     }
 
-    private Future<?> configure(Balancer shared, Binding binding, Listener listener, Attributes attributes, @Nullable Sharing sharing) { Frontend running = frontends.get(binding);
+    private Future<?> configure(
+            Balancer shared, Binding binding, Listener listener, Attributes attributes, @Nullable Sharing sharing) {
+        Frontend running = frontends.get(binding);
         if (running != null) {
             running.update(listener, attributes);
             return Future.succeededFuture();
         }
         SharedPortServer.Endpoint endpoint = binding.endpoint();
-Sharing handover = binding.side() == Side.SHARED && endpoint == null ? sharing : null;
-boolean inHost = binding.side() == Side.HOST || binding.side() == Side.HOST_EPHEMERAL || endpoint != null;
-String address = endpoint != null ? endpoint.address() : inHost ? environment.bindAddress() : "0.0.0.0";
-int port = switch (binding.side()) {
-case HOST -> environment.localPort().applyAsInt(binding.port());
-case VPC -> binding.port();
-case HOST_EPHEMERAL -> environment.sparePort().applyAsInt(binding.port());
-case VPC_EPHEMERAL -> 0;
-case SHARED -> endpoint == null ? 0 : endpoint.port();
-};
-Network front = handover != null ? shared.handover(handover.server()) : inHost ? shared.host : shared.vpc;
-Predicate<String> misdirected = host -> handover != null && handover.server().routes().isMisdirected(handover.nodeId(), binding.port(), host);
-return front.call(_ -> {
-Frontend frontend = switch (binding.protocol()) {
-case HTTP, HTTPS -> new HttpFrontend(shared, front, listener, attributes, misdirected);
-case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
-case UDP -> new UdpFrontend(shared, front, listener, endpoint != null || environment.bindAddress().isEmpty() ? address : environment.bindAddress());
-};
-return frontend.listen(address, port).onSuccess(bound -> {
+        Sharing handover = binding.side() == Side.SHARED && endpoint == null ? sharing : null;
+        boolean inHost = binding.side() == Side.HOST || binding.side() == Side.HOST_EPHEMERAL || endpoint != null;
+        String address = endpoint != null ? endpoint.address() : inHost ? environment.bindAddress() : "0.0.0.0";
+        int port = switch (binding.side()) {
+            case HOST -> environment.localPort().applyAsInt(binding.port());
+            case VPC -> binding.port();
+            case HOST_EPHEMERAL -> environment.sparePort().applyAsInt(binding.port());
+            case VPC_EPHEMERAL -> 0;
+            case SHARED -> endpoint == null ? 0 : endpoint.port();
+        };
+        Network front = handover != null ? shared.handover(handover.server()) : inHost ? shared.host : shared.vpc;
+        Predicate<String> misdirected = host ->
+                handover != null && handover.server().routes().isMisdirected(handover.nodeId(), binding.port(), host);
+        return front.call(_ -> {
+            Frontend frontend = switch (binding.protocol()) {
+                case HTTP, HTTPS -> new HttpFrontend(shared, front, listener, attributes, misdirected);
+                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
+                case UDP ->
+                    new UdpFrontend(
+                            shared,
+                            front,
+                            listener,
+                            endpoint != null || environment.bindAddress().isEmpty()
+                                    ? address
+                                    : environment.bindAddress());
+            };
+            return frontend.listen(address, port)
+                    .onSuccess(bound -> {
                         frontends.put(binding, frontend);
                         ports.put(binding, new BoundPort(binding.protocol() == Protocol.UDP, binding.port(), bound));
                     })

@@ -1,19 +1,20 @@
 package io.gantry.worker.balancer;
 
-import java.nio.ByteBuffer;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ThreadLocalRandom;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
 /**
- * A server's channel that binds no socket, and gets connections that were accepted elsewhere. Its port is only its key in a registry.
+ * A server's channel that binds no socket, and gets connections that were accepted elsewhere. Its port is only its key
+ * in a registry.
  */
 final class HandoverChannel extends NioServerSocketChannel {
     private final Map<Integer, HandoverChannel> registry;

@@ -1,7 +1,5 @@
 package io.gantry.worker.balancer;
 
-import java.util.function.Predicate;
-
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
@@ -26,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP or HTTPS listener: admits connections, validates requests and applies the rules. */
@@ -55,14 +54,17 @@ final class HttpFrontend implements Frontend {
     private final ListeningSocket socket = new ListeningSocket();
     private RuleMatcher rules;
     private final Network front;
-    
-/** Whether a host belongs to another balancer. */
-private final Predicate<String> misdirected;
 
-private HttpSettings settings;
+    /** Whether a host belongs to another balancer. */
+    private final Predicate<String> misdirected;
+
+    private HttpSettings settings;
     private boolean shuttingDown;
 
-    HttpFrontend(Balancer balancer, Network front, Listener listener, Attributes attributes, Predicate<String> misdirected) { this.misdirected = misdirected; this.balancer = balancer;
+    HttpFrontend(
+            Balancer balancer, Network front, Listener listener, Attributes attributes, Predicate<String> misdirected) {
+        this.misdirected = misdirected;
+        this.balancer = balancer;
         this.front = front;
         port = listener.port();
         rules = new RuleMatcher(listener.rules());
@@ -177,9 +179,11 @@ private HttpSettings settings;
             return;
         }
         if (misdirected.test(authority.host())) {
-// A browser then opens a connection of its own for that name.
-exchange.reject(421); return; }
-var head = new RequestHead(
+            // A browser then opens a connection of its own for that name.
+            exchange.reject(421);
+            return;
+        }
+        var head = new RequestHead(
                 request.method().name(),
                 authority.host(),
                 Objects.requireNonNullElse(request.path(), ""),

@@ -1,12 +1,12 @@
 package io.gantry.worker.balancer;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
-
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+
 /** Reads the start of a connection within a deadline and a size limit, and keeps what it has read. */
 final class RecordingInput extends InputStream {
     /** A request line and headers of the largest size. */

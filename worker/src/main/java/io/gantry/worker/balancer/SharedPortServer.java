@@ -1,35 +1,35 @@
 package io.gantry.worker.balancer;
 
-import java.nio.ByteBuffer;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.util.HashMap;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.io.OutputStream;
 import io.gantry.worker.balancer.core.Preamble;
-import java.util.SequencedSet;
-import java.util.Set;
 import io.gantry.worker.balancer.core.SharedRoutes;
-import java.nio.charset.StandardCharsets;
-
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.vertx.core.Vertx;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.io.Closeable;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Accepts connections on the addresses of the machine, reads which server each is for, and hands it to that balancer. It
- * answers ACME's HTTP challenges itself. A connection costs nothing more once it is handed over.
+ * Accepts connections on the addresses of the machine, reads which server each is for, and hands it to that balancer.
+ * It answers ACME's HTTP challenges itself. A connection costs nothing more once it is handed over.
  */
 public final class SharedPortServer {
     public static final int CHALLENGE_PORT = 80;
@@ -37,7 +37,9 @@ public final class SharedPortServer {
     private static final String CHALLENGE_PATH = "/.well-known/acme-challenge/";
     private static final Duration MAX_PREAMBLE_TIME = Duration.ofSeconds(30);
 
-    /** Connections that have not named their server. A further one closes the oldest, so that idle ones shut nobody out. */
+    /**
+     * Connections that have not named their server. A further one closes the oldest, so that idle ones shut nobody out.
+     */
     private static final int MAX_PENDING = 1_024;
 
     private static final int BACKLOG = 4_096;
@@ -144,9 +146,16 @@ public final class SharedPortServer {
             var input = new RecordingInput(client.socket(), MAX_PREAMBLE_TIME);
             Preamble preamble = routing.routes().isPlain(port) ? null : read(client, input);
             Routing current = routing;
-            String challenge = preamble != null && port == CHALLENGE_PORT && preamble.target().startsWith(CHALLENGE_PATH)
-                    ? current.challenges().get(preamble.target().substring(CHALLENGE_PATH.length())) : null;
-            String id = current.routes().select(port, preamble == null ? "" : preamble.name(), client.socket().getLocalAddress() instanceof Inet6Address);
+            String challenge = preamble != null
+                            && port == CHALLENGE_PORT
+                            && preamble.target().startsWith(CHALLENGE_PATH)
+                    ? current.challenges().get(preamble.target().substring(CHALLENGE_PATH.length()))
+                    : null;
+            String id = current.routes()
+                    .select(
+                            port,
+                            preamble == null ? "" : preamble.name(),
+                            client.socket().getLocalAddress() instanceof Inet6Address);
             Integer key = id == null ? null : current.keys().get(new Listener(id, port));
             HandoverChannel channel = key == null ? null : channels.get(key);
             if (challenge != null) {
@@ -158,7 +167,11 @@ public final class SharedPortServer {
             } else if (preamble.tls()) {
                 respond(client, UNKNOWN_NAME);
             } else {
-                respond(client, id == null ? response("421 Misdirected Request", "No load balancer has this name.\n") : response("503 Service Unavailable", ""));
+                respond(
+                        client,
+                        id == null
+                                ? response("421 Misdirected Request", "No load balancer has this name.\n")
+                                : response("503 Service Unavailable", ""));
             }
         } catch (IOException | RuntimeException failure) {
             Sockets.logFailure(failure);
@@ -191,12 +204,14 @@ public final class SharedPortServer {
 
     private static byte[] response(String status, String body) {
         return "HTTP/1.1 %s\r\nContent-Type: text/plain\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
-                .formatted(status, body.length(), body).getBytes(StandardCharsets.ISO_8859_1);
+                .formatted(status, body.length(), body)
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Reads the rest of the request, because closing with unread input would be a reset. */
     private void respond(SocketChannel client, byte[] response) throws IOException {
-        try (client; var _ = track(client)) {
+        try (client;
+                var _ = track(client)) {
             client.write(ByteBuffer.wrap(response));
             client.shutdownOutput();
             new RecordingInput(client.socket(), Duration.ofSeconds(2)).transferTo(OutputStream.nullOutputStream());

@@ -1,10 +1,6 @@
 package io.gantry.worker.balancer;
 
-import java.net.InetAddress;
 import io.gantry.common.model.IpRange;
-
-import io.vertx.core.net.SocketAddress;
-
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -26,9 +22,11 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.net.impl.ShutdownEvent;
 import io.vertx.core.net.impl.VertxConnection;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
@@ -47,12 +45,12 @@ final class Sockets {
     }
 
     /** The JDK writes all eight groups of an IPv6 address, and AWS does not. */
-static String text(SocketAddress peer) {
-String address = peer.hostAddress();
-return address.indexOf(':') < 0 ? address : IpRange.format(InetAddress.ofLiteral(address));
-}
+    static String text(SocketAddress peer) {
+        String address = peer.hostAddress();
+        return address.indexOf(':') < 0 ? address : IpRange.format(InetAddress.ofLiteral(address));
+    }
 
-static Channel channel(HttpConnection connection) {
+    static Channel channel(HttpConnection connection) {
         return ((ConnectionBase) connection).channel();
     }
 

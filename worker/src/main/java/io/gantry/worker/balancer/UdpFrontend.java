@@ -30,12 +30,14 @@ final class UdpFrontend implements Frontend {
 
     private final Balancer balancer;
     private final Network front;
-    private final DatagramSocket socket; private final String balancerAddress;
+    private final DatagramSocket socket;
+    private final String balancerAddress;
     private final Map<SocketAddress, Flow> flows = new HashMap<>();
     private Listener listener;
     private int queued;
 
-    UdpFrontend(Balancer balancer, Network front, Listener listener, String balancerAddress) { this.balancerAddress = balancerAddress;
+    UdpFrontend(Balancer balancer, Network front, Listener listener, String balancerAddress) {
+        this.balancerAddress = balancerAddress;
         this.balancer = balancer;
         this.front = front;
         this.listener = listener;
@@ -43,8 +45,10 @@ final class UdpFrontend implements Frontend {
     }
 
     private static DatagramSocket open(Network network, boolean ipv6) {
-        return network.call(vertx -> vertx.createDatagramSocket(
-                new DatagramSocketOptions().setIpV6(ipv6).setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
+        return network.call(vertx -> vertx.createDatagramSocket(new DatagramSocketOptions()
+                .setIpV6(ipv6)
+                .setReusePort(true)
+                .setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
     }
 
     @Override
@@ -90,8 +94,7 @@ final class UdpFrontend implements Frontend {
             return null;
         }
         byte[] header = group.proxyProtocol()
-                ? ProxyProtocol.relayed(
-                        true, client.hostAddress(), client.port(), balancerAddress, listener.port())
+                ? ProxyProtocol.relayed(true, client.hostAddress(), client.port(), balancerAddress, listener.port())
                 : new byte[0];
         var flow = new Flow(client, group, target, header);
         flows.put(client, flow);

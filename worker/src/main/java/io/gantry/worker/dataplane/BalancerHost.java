@@ -73,7 +73,15 @@ public final class BalancerHost implements AutoCloseable {
             Consumer<GantryTrafficMessage> traffic,
             BooleanSupplier connected,
             SpoolShipper accessLogs) {
-        this(new DataPlaneProcess(workerDirectory, networks.balancerAddresses().stream().anyMatch(address -> address.contains(":"))), networks, reports, traffic, connected, accessLogs);
+        this(
+                new DataPlaneProcess(
+                        workerDirectory,
+                        networks.balancerAddresses().stream().anyMatch(address -> address.contains(":"))),
+                networks,
+                reports,
+                traffic,
+                connected,
+                accessLogs);
     }
 
     BalancerHost(
@@ -169,7 +177,11 @@ public final class BalancerHost implements AutoCloseable {
                         networks.listeners().nameServers(message.dns(), errors),
                         each -> Objects.requireNonNullElse(each.namespace(), "host")),
                 new ServedClients.Desired(networks.serviceConnect().directory().toString(), message.serviceConnect()),
-networks.balancerAddresses().isEmpty() ? ServedAddresses.Desired.NOTHING : new ServedAddresses.Desired(networks.balancerAddresses(), networks.isEnforced(), message.challenges()), false);
+                networks.balancerAddresses().isEmpty()
+                        ? ServedAddresses.Desired.NOTHING
+                        : new ServedAddresses.Desired(
+                                networks.balancerAddresses(), networks.isEnforced(), message.challenges()),
+                false);
         if (!desired.isEmpty() || !message.balancers().isEmpty()) {
             StateFile<Desired> file = desiredFiles.computeIfAbsent(files(), DataPlaneFiles::desiredFile);
             if (processes.isOver()) {

@@ -37,20 +37,31 @@ record DataPlaneFiles(Path directory) {
             long sequence,
             List<WiredBalancerNode> nodes,
             List<WiredNameServer> nameServers,
-            ServedClients.Desired serviceConnect, ServedAddresses.Desired shared, boolean retired) {
+            ServedClients.Desired serviceConnect,
+            ServedAddresses.Desired shared,
+            boolean retired) {
         static final Desired NOTHING = new Desired(0, List.of(), List.of(), ServedClients.Desired.NOTHING, false);
 
-        Desired(long sequence, List<WiredBalancerNode> nodes, List<WiredNameServer> nameServers, ServedClients.Desired serviceConnect, boolean retired) {
-this(sequence, nodes, nameServers, serviceConnect, ServedAddresses.Desired.NOTHING, retired); }
+        Desired(
+                long sequence,
+                List<WiredBalancerNode> nodes,
+                List<WiredNameServer> nameServers,
+                ServedClients.Desired serviceConnect,
+                boolean retired) {
+            this(sequence, nodes, nameServers, serviceConnect, ServedAddresses.Desired.NOTHING, retired);
+        }
 
-Desired { shared = Objects.requireNonNullElse(shared, ServedAddresses.Desired.NOTHING); nameServers = Objects.requireNonNullElse(nameServers, List.of());
+        Desired {
+            shared = Objects.requireNonNullElse(shared, ServedAddresses.Desired.NOTHING);
+            nameServers = Objects.requireNonNullElse(nameServers, List.of());
             serviceConnect = Objects.requireNonNullElse(serviceConnect, ServedClients.Desired.NOTHING);
         }
 
         /** Whether there is nothing to serve, so that no process is needed. */
         boolean isEmpty() {
             return nodes.isEmpty()
-                    && nameServers.isEmpty() && shared.challenges().isEmpty()
+                    && nameServers.isEmpty()
+                    && shared.challenges().isEmpty()
                     && serviceConnect.namespaces().isEmpty();
         }
     }

@@ -46,7 +46,8 @@ public final class DataPlaneMain {
     private final Keepalived keepalived;
     private final Vertx host = Transports.inHost();
     private final Map<String, ServedBalancerNode> served = new TreeMap<>();
-    private final ServedNames names = new ServedNames(); private final ServedAddresses addresses = new ServedAddresses();
+    private final ServedNames names = new ServedNames();
+    private final ServedAddresses addresses = new ServedAddresses();
     private final ServedClients clients;
     private Role role = Role.ALONE;
     private Desired desired = Desired.NOTHING;
@@ -91,7 +92,8 @@ public final class DataPlaneMain {
             }
             pause();
         }
-        names.close(); addresses.close();
+        names.close();
+        addresses.close();
         clients.close();
         keepalived.close();
         served.values().forEach(ServedBalancerNode::close);
@@ -119,8 +121,7 @@ public final class DataPlaneMain {
         Desired read = desiredFile.read();
         if (read != null) {
             desired = read;
-            List<String> ids =
-                    read.nodes().stream().map(DataPlaneMain::key).toList();
+            List<String> ids = read.nodes().stream().map(DataPlaneMain::key).toList();
             served.forEach((id, node) -> {
                 if (!ids.contains(id)) {
                     node.close();
@@ -130,10 +131,14 @@ public final class DataPlaneMain {
         }
         role = role();
         names.reconcile(desired.nameServers());
-        addresses.prepare(desired.shared(), desired.nodes()); for (WiredBalancerNode wired : desired.nodes()) {
-            served.computeIfAbsent(key(wired),
+        addresses.prepare(desired.shared(), desired.nodes());
+        for (WiredBalancerNode wired : desired.nodes()) {
+            served.computeIfAbsent(
+                            key(wired),
                             _ -> new ServedBalancerNode(host, SharedListeners.ofMachine(), files.accessLogs(), wired))
-                    .reconcile(wired, desired.sequence(), role, addresses.sharing(wired.node())); } addresses.reconcile(served.values(), role);
+                    .reconcile(wired, desired.sequence(), role, addresses.sharing(wired.node()));
+        }
+        addresses.reconcile(served.values(), role);
         if (role != Role.SUCCESSOR || !Keepalived.runsIn(other.files().directory())) {
             keepalived.reconcile(
                     served.values().stream()
@@ -151,9 +156,11 @@ public final class DataPlaneMain {
     }
 
     /** A balancer node that gains or loses the balancer's own address starts anew. */
-private static String key(WiredBalancerNode wired) { return wired.node().id() + (wired.node().address().isEmpty() ? " shared" : ""); }
+    private static String key(WiredBalancerNode wired) {
+        return wired.node().id() + (wired.node().address().isEmpty() ? " shared" : "");
+    }
 
-/** A worker that writes no log may be of a release that reads none. */
+    /** A worker that writes no log may be of a release that reads none. */
     private void writeStatus(Status status) throws IOException {
         boolean asLog = desiredFile.wasLogged();
         if (!status.equals(written) || asLog != writtenAsLog || !Files.exists(files.status())) {
@@ -188,7 +195,9 @@ private static String key(WiredBalancerNode wired) { return wired.node().id() + 
     private BalancerNodeReport report(ServedBalancerNode node) {
         BalancerNodeReport report = node.report();
         String error = report.error() == null && node.wired().device() != null ? keepalived.error() : report.error();
-return new BalancerNodeReport(report.id(), error == null ? addresses.error(node.wired().node()) : error, report.targets());}
+        return new BalancerNodeReport(
+                report.id(), error == null ? addresses.error(node.wired().node()) : error, report.targets());
+    }
 
     private boolean isWorkerConnected() {
         long age = System.currentTimeMillis() - files.connected().toFile().lastModified();

@@ -1,7 +1,5 @@
 package io.gantry.worker.dataplane;
 
-import java.util.Map;
-
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.worker.network.WiredBalancerNode;
@@ -13,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -38,7 +37,6 @@ public final class DataPlaneProcess {
             "-XX:TrimNativeHeapInterval=5000",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
-            
             "-Dio.netty.jfr.enabled=false",
             "-Dio.netty.leakDetection.level=disabled",
             "-Dvertx.disableFileCaching=true",
@@ -46,7 +44,8 @@ public final class DataPlaneProcess {
 
     private final DataPlaneFiles files;
     private final StateFile<DataPlaneFiles.Desired> desired;
-    private final String classPath; private final boolean ipv6;
+    private final String classPath;
+    private final boolean ipv6;
 
     /** An option on the command line that differs between builds. */
     final String build;
@@ -54,18 +53,26 @@ public final class DataPlaneProcess {
     private @Nullable Process child;
 
     /** For the worker with this data directory. */
-    public DataPlaneProcess(Path workerDirectory) { this(workerDirectory, false); }
+    public DataPlaneProcess(Path workerDirectory) {
+        this(workerDirectory, false);
+    }
 
-/** The same, with or without sockets for IPv6. */
-DataPlaneProcess(Path workerDirectory, boolean ipv6) { this(filesIn(workerDirectory), System.getProperty("java.class.path"), ipv6); }
+    /** The same, with or without sockets for IPv6. */
+    DataPlaneProcess(Path workerDirectory, boolean ipv6) {
+        this(filesIn(workerDirectory), System.getProperty("java.class.path"), ipv6);
+    }
 
     DataPlaneProcess(Path workerDirectory, String classPath) {
         this(filesIn(workerDirectory), classPath);
     }
 
-    DataPlaneProcess(DataPlaneFiles files, String classPath) { this(files, classPath, false); }
+    DataPlaneProcess(DataPlaneFiles files, String classPath) {
+        this(files, classPath, false);
+    }
 
-private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) { this.ipv6 = ipv6; this.files = files;
+    private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) {
+        this.ipv6 = ipv6;
+        this.files = files;
         this.classPath = classPath;
         desired = files.desiredFile();
         var description = new StringBuilder(Runtime.version().toString()).append(ipv6);
@@ -77,9 +84,11 @@ private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) {
                 + UUID.nameUUIDFromBytes(description.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    private static DataPlaneFiles filesIn(Path workerDirectory) { return new DataPlaneFiles(workerDirectory.toAbsolutePath().normalize().resolve("data-plane")); }
+    private static DataPlaneFiles filesIn(Path workerDirectory) {
+        return new DataPlaneFiles(workerDirectory.toAbsolutePath().normalize().resolve("data-plane"));
+    }
 
-/** The process of the worker's other directory. */
+    /** The process of the worker's other directory. */
     DataPlaneProcess other() {
         return new DataPlaneProcess(files.other(), classPath, ipv6);
     }
@@ -133,7 +142,8 @@ private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) {
         var command = new ArrayList<String>();
         command.add("setsid");
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_OPTIONS); command.add("-Djava.net.preferIPv4Stack=" + !ipv6);
+        command.addAll(JVM_OPTIONS);
+        command.add("-Djava.net.preferIPv4Stack=" + !ipv6);
         command.addAll(cacheOptions());
         command.add(build);
         command.add("-Dgantry.log=" + files.log());
@@ -162,12 +172,14 @@ private DataPlaneProcess(DataPlaneFiles files, String classPath, boolean ipv6) {
     }
 
     /** Writes a desired state that has only these balancer nodes, and the addresses that they may share. */
-public void desire(long sequence, List<WiredBalancerNode> nodes, List<String> addresses) throws IOException {
+    public void desire(long sequence, List<WiredBalancerNode> nodes, List<String> addresses) throws IOException {
         desired.write(new DataPlaneFiles.Desired(
                 sequence,
                 KeyedList.of(nodes, each -> each.node().id()),
                 List.of(),
-                ServedClients.Desired.NOTHING, new ServedAddresses.Desired(addresses, false, Map.of()), false));
+                ServedClients.Desired.NOTHING,
+                new ServedAddresses.Desired(addresses, false, Map.of()),
+                false));
     }
 
     /** Ends the worker's processes, of which there are two during a replacement, and waits. */

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PortRedirects {
     /** Of the renewal interval. */
-private static final int LIFETIME_FACTOR = 3;
+    private static final int LIFETIME_FACTOR = 3;
 
-private final Duration renewal;
-private final Shell shell;
+    private final Duration renewal;
+    private final Shell shell;
     private final String table;
     private final String destination;
     private @Nullable List<BoundPort> applied;
@@ -30,10 +30,13 @@ private final Shell shell;
      * @param namespace null for the host's
      * @param address null for all addresses of the namespace
      */
-    PortRedirects(@Nullable Path namespace, @Nullable String address) { this(namespace, address, Duration.ofSeconds(2)); }
+    PortRedirects(@Nullable Path namespace, @Nullable String address) {
+        this(namespace, address, Duration.ofSeconds(2));
+    }
 
-PortRedirects(@Nullable Path namespace, @Nullable String address, Duration renewal) { this.renewal = renewal;
-String family = address != null && address.contains(":") ? "ip6" : "ip";
+    PortRedirects(@Nullable Path namespace, @Nullable String address, Duration renewal) {
+        this.renewal = renewal;
+        String family = address != null && address.contains(":") ? "ip6" : "ip";
         shell = new Shell(namespace);
         table = family + " gantry_redirects" + (address == null ? "" : '_' + address.replaceAll("[.:]", "_"));
         destination = address == null ? "fib daddr type local" : family + " daddr " + address;

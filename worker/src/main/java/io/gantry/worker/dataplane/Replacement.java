@@ -1,13 +1,10 @@
 package io.gantry.worker.dataplane;
 
-import io.gantry.worker.network.BalancerFronts;
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.gantry.common.traffic.SharedPort;
-
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.SharedPort;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
+import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.WiredClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,8 +175,17 @@ final class Replacement {
             log.atWarn().log("the old data plane still has connections, closing them");
             return true;
         }
-        Set<Integer> shared = old.nodes().stream().flatMap(wired -> Stream.ofNullable(wired.node().shared())).flatMap(each -> each.ports().stream()).map(SharedPort::number).collect(Collectors.toSet());
-return !servesUdp(old) && !OpenConnections.exist(pid, namespaces(old), port -> shared.contains(port) || (!shared.isEmpty() && port >= BalancerFronts.FIRST_LOCAL_PORT));
+        Set<Integer> shared = old.nodes().stream()
+                .flatMap(wired -> Stream.ofNullable(wired.node().shared()))
+                .flatMap(each -> each.ports().stream())
+                .map(SharedPort::number)
+                .collect(Collectors.toSet());
+        return !servesUdp(old)
+                && !OpenConnections.exist(
+                        pid,
+                        namespaces(old),
+                        port -> shared.contains(port)
+                                || (!shared.isEmpty() && port >= BalancerFronts.FIRST_LOCAL_PORT));
     }
 
     /** Connection tracking keeps UDP flows on the old process, and their end cannot be seen. */

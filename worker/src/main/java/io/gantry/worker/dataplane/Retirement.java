@@ -24,7 +24,13 @@ final class Retirement {
 
     /** While its successor starts, the old process serves all but new clients and aliases. */
     static Desired whileStarting(Desired old, Desired latest) {
-        return new Desired(latest.sequence(), latest.nodes(), latest.nameServers(), serviceConnect(old, latest), latest.shared(), false);
+        return new Desired(
+                latest.sequence(),
+                latest.nodes(),
+                latest.nameServers(),
+                serviceConnect(old, latest),
+                latest.shared(),
+                false);
     }
 
     /**
@@ -56,7 +62,8 @@ final class Retirement {
                         node.address().isEmpty() ? "" : "retired-" + node.id(),
                         node.ingress(),
                         node.nodes(),
-                        stopListening && wired.namespace() == null ? config.withoutListeners() : config, node.shared()),
+                        stopListening && wired.namespace() == null ? config.withoutListeners() : config,
+                        node.shared()),
                 wired.namespace(),
                 null);
     }

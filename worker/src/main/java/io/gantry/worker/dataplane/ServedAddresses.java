@@ -1,35 +1,36 @@
 package io.gantry.worker.dataplane;
 
-import io.gantry.worker.network.BalancerFronts;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.SharedPort;
 import io.gantry.worker.balancer.BalancerServer;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.Comparator;
+import io.gantry.worker.balancer.BalancerServer.BoundPort;
+import io.gantry.worker.balancer.SharedPortServer;
+import io.gantry.worker.balancer.SharedPortServer.Endpoint;
+import io.gantry.worker.balancer.core.SharedRoutes;
+import io.gantry.worker.network.BalancerFronts;
+import io.gantry.worker.network.WiredBalancerNode;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.io.IOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Set;
-import io.gantry.common.traffic.SharedPort;
-import io.gantry.worker.balancer.SharedPortServer;
-import io.gantry.worker.balancer.core.SharedRoutes;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.gantry.worker.network.WiredBalancerNode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-import io.gantry.worker.balancer.SharedPortServer.Endpoint;
-import io.gantry.worker.balancer.BalancerServer.BoundPort;
 /**
- * Keeps the sockets on the addresses of the machine in step with the balancers that share them. Called on the main thread.
+ * Keeps the sockets on the addresses of the machine in step with the balancers that share them. Called on the main
+ * thread.
  *
- * <p>A listener binds its own port, so that the kernel keeps it from taking that of another program. Where it can, the process then
- * redirects that port to one of the range that {@code gantry join} has opened in the firewall.
+ * <p>A listener binds its own port, so that the kernel keeps it from taking that of another program. Where it can, the
+ * process then redirects that port to one of the range that {@code gantry join} has opened in the firewall.
  */
 final class ServedAddresses implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedAddresses.class);
@@ -73,8 +74,12 @@ final class ServedAddresses implements AutoCloseable {
         }
         if (!shared.equals(balancers) || localPorts.isEmpty()) {
             routes = new SharedRoutes(shared);
-            localPorts = BalancerFronts.localPorts(Stream.concat(Stream.of(SharedPortServer.CHALLENGE_PORT),
-                    shared.values().stream().flatMap(each -> each.ports().stream()).map(SharedPort::number)).toList());
+            localPorts = BalancerFronts.localPorts(Stream.concat(
+                            Stream.of(SharedPortServer.CHALLENGE_PORT),
+                            shared.values().stream()
+                                    .flatMap(each -> each.ports().stream())
+                                    .map(SharedPort::number))
+                    .toList());
         }
         balancers = shared;
         desired = next;
@@ -83,14 +88,23 @@ final class ServedAddresses implements AutoCloseable {
     /** Null for a balancer node that is not served on these addresses. */
     BalancerServer.@Nullable Sharing sharing(BalancerNode node) {
         BalancerNode.Shared shared = node.shared();
-        return shared == null ? null : new BalancerServer.Sharing(server, node.id(), shared.ports(),
-                shared.ports().stream().filter(SharedPort::usesUdp).flatMap(port -> endpoints(port.number(), shared.ipv6())).collect(Collectors.toSet()));
+        return shared == null
+                ? null
+                : new BalancerServer.Sharing(
+                        server,
+                        node.id(),
+                        shared.ports(),
+                        shared.ports().stream()
+                                .filter(SharedPort::usesUdp)
+                                .flatMap(port -> endpoints(port.number(), shared.ipv6()))
+                                .collect(Collectors.toSet()));
     }
 
     private Stream<Endpoint> endpoints(int port, boolean ipv6) {
         return desired.addresses().stream()
                 .filter(address -> ipv6 || !address.contains(":"))
-                .flatMap(address -> Stream.of(port, isRedirected(address) ? localPorts.getOrDefault(port, port) : port).map(bound -> new Endpoint(address, bound, port)));
+                .flatMap(address -> Stream.of(port, isRedirected(address) ? localPorts.getOrDefault(port, port) : port)
+                        .map(bound -> new Endpoint(address, bound, port)));
     }
 
     private boolean isRedirected(String address) {
@@ -146,10 +160,16 @@ final class ServedAddresses implements AutoCloseable {
         try {
             for (String address : desired.addresses()) {
                 List<BoundPort> ports = Stream.concat(
-                        redirected(tcp, address).filter(each -> isBound(address, each.listenerPort())).map(each -> new BoundPort(false, each.listenerPort(), each.port())),
-                        redirected(udp, address).map(each -> new BoundPort(true, each.listenerPort(), each.port()))).toList();
+                                redirected(tcp, address)
+                                        .filter(each -> isBound(address, each.listenerPort()))
+                                        .map(each -> new BoundPort(false, each.listenerPort(), each.port())),
+                                redirected(udp, address)
+                                        .map(each -> new BoundPort(true, each.listenerPort(), each.port())))
+                        .toList();
                 if (!ports.isEmpty() || redirects.containsKey(address)) {
-                    redirects.computeIfAbsent(address, _ -> new PortRedirects(null, address, RENEWAL)).renew(ports);
+                    redirects
+                            .computeIfAbsent(address, _ -> new PortRedirects(null, address, RENEWAL))
+                            .renew(ports);
                 }
             }
             redirectFailure = null;
@@ -164,11 +184,14 @@ final class ServedAddresses implements AutoCloseable {
     }
 
     private static Stream<Endpoint> redirected(Set<Endpoint> endpoints, String address) {
-        return endpoints.stream().filter(each -> each.address().equals(address) && each.port() != each.listenerPort()).sorted(Comparator.comparing(Endpoint::port));
+        return endpoints.stream()
+                .filter(each -> each.address().equals(address) && each.port() != each.listenerPort())
+                .sorted(Comparator.comparing(Endpoint::port));
     }
 
     private boolean isBound(String address, int listenerPort) {
-        return failures.keySet().stream().noneMatch(each -> each.address().equals(address) && each.listenerPort() == listenerPort);
+        return failures.keySet().stream()
+                .noneMatch(each -> each.address().equals(address) && each.listenerPort() == listenerPort);
     }
 
     /** Why one of a balancer node's TCP ports is not served; null if all are. */
@@ -182,14 +205,19 @@ final class ServedAddresses implements AutoCloseable {
                 .flatMap(port -> endpoints(port.number(), shared.ipv6()))
                 .filter(failures::containsKey)
                 .findFirst()
-                .map(each -> describe(each, String.valueOf(Objects.requireNonNull(failures.get(each)).getMessage())))
+                .map(each -> describe(
+                        each,
+                        String.valueOf(
+                                Objects.requireNonNull(failures.get(each)).getMessage())))
                 .orElse(null);
     }
 
     private static String describe(Endpoint endpoint, String cause) {
-        String advice = cause.contains("in use") ? ". Another program holds it; \"gantry doctor\" on that machine names it"
-                : cause.contains("Permission denied") ? ". " + ServedBalancerNode.PRIVILEGED_PORT_ADVICE
-                : ". The setting balancer-addresses must list addresses of the machine, or PUBLIC=LOCAL behind NAT";
+        String advice = cause.contains("in use")
+                ? ". Another program holds it; \"gantry doctor\" on that machine names it"
+                : cause.contains("Permission denied")
+                        ? ". " + ServedBalancerNode.PRIVILEGED_PORT_ADVICE
+                        : ". The setting balancer-addresses must list addresses of the machine, or PUBLIC=LOCAL behind NAT";
         return "cannot listen on port %d of %s: %s%s".formatted(endpoint.port(), endpoint.address(), cause, advice);
     }
 

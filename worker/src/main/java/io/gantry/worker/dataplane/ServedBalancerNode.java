@@ -35,9 +35,10 @@ import org.slf4j.LoggerFactory;
 /** Keeps one {@link BalancerServer} in step with its balancer node. Called on the main thread. */
 final class ServedBalancerNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedBalancerNode.class);
-    static final String PRIVILEGED_PORT_ADVICE = "The worker does not run as root: give the listener a port from 1024, or run \"sudo sysctl net.ipv4.ip_unprivileged_port_start=80\"";
+    static final String PRIVILEGED_PORT_ADVICE =
+            "The worker does not run as root: give the listener a port from 1024, or run \"sudo sysctl net.ipv4.ip_unprivileged_port_start=80\"";
 
-private static final int TCP = 6;
+    private static final int TCP = 6;
     private static final int UDP = 17;
     private static final long TIMEOUT_SECONDS = 180;
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -63,7 +64,9 @@ private static final int TCP = 6;
     private @Nullable Running running;
     private @Nullable Published described;
     private @Nullable BalancerConfig applied;
-    private BalancerServer.@Nullable Sharing sharing; private List<BalancerServer.BoundPort> sharedPorts = List.of(); private @Nullable String error;
+    private BalancerServer.@Nullable Sharing sharing;
+    private List<BalancerServer.BoundPort> sharedPorts = List.of();
+    private @Nullable String error;
     private boolean stale;
     private boolean published;
 
@@ -89,11 +92,15 @@ private static final int TCP = 6;
     }
 
     /** Its listeners on the addresses of the machine. */
-List<BalancerServer.BoundPort> sharedPorts() { return sharedPorts; }
+    List<BalancerServer.BoundPort> sharedPorts() {
+        return sharedPorts;
+    }
 
-private boolean hasAddress() { return !wired.node().address().isEmpty(); }
+    private boolean hasAddress() {
+        return !wired.node().address().isEmpty();
+    }
 
-/** Whether it has listeners and serves them all. */
+    /** Whether it has listeners and serves them all. */
     boolean accepts() {
         return error == null
                 && !stale
@@ -111,7 +118,8 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
         return new BalancerNodeReport(wired.node().id(), error, targets);
     }
 
-    void reconcile(WiredBalancerNode desired, long sequence, Role role, BalancerServer.@Nullable Sharing nextSharing) throws IOException {
+    void reconcile(WiredBalancerNode desired, long sequence, Role role, BalancerServer.@Nullable Sharing nextSharing)
+            throws IOException {
         BalancerNode node = desired.node();
         boolean loopback = desired.device() == null && !node.address().isEmpty();
         Published own = loopback ? describe(desired, sequence) : null;
@@ -132,7 +140,8 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
             redirects =
                     new Redirects(new PortRedirects(null, node.address()), new PortRedirects(Path.of(namespace), null));
         }
-        if (!config.equals(applied) || !Objects.equals(nextSharing, sharing)
+        if (!config.equals(applied)
+                || !Objects.equals(nextSharing, sharing)
                 || successor != wasSuccessor
                 || stale != wasStale
                 || (error != null && now - retryAtNanos >= 0)) {
@@ -141,7 +150,9 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
                         .addKeyValue("balancer", config.arn())
                         .log("another node has a newer configuration, not listening");
             }
-            retryAtNanos = now + RETRY.toNanos(); sharing = nextSharing; apply(config);
+            retryAtNanos = now + RETRY.toNanos();
+            sharing = nextSharing;
+            apply(config);
         }
         // An equal configuration may be another object, with which each later comparison would take long.
         applied = config;
@@ -182,7 +193,9 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
         }
         try {
             BalancerServer server = running.server();
-            if (hasAddress()) { redirects.host().renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL))); }
+            if (hasAddress()) {
+                redirects.host().renew(stale ? List.of() : await(server.boundPorts(Side.HOST_EPHEMERAL)));
+            }
             redirects.vpc().renew(await(server.boundPorts(Side.VPC_EPHEMERAL)));
         } catch (IOException | TimeoutException failure) {
             if (error == null) {
@@ -195,7 +208,8 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
     private Set<Side> sides() {
         Set<Side> sides = EnumSet.noneOf(Side.class);
         // The tasks of a worker that is down cannot be sent to another balancer node, so a stale one serves them.
-        if (!stale && hasAddress()) { sides.add(Side.HOST);
+        if (!stale && hasAddress()) {
+            sides.add(Side.HOST);
         }
         if (wired.namespace() != null && !successor) {
             sides.add(Side.VPC);
@@ -232,7 +246,11 @@ private boolean hasAddress() { return !wired.node().address().isEmpty(); }
                 int start = ThreadLocalRandom.current().nextInt();
                 sparePorts = BalancerFronts.sparePorts(ports, sparePorts, start, ServedBalancerNode::isFree);
             }
-            try { await(server.apply(config, sides(), sharing)); } finally { sharedPorts = await(server.boundPorts(Side.SHARED)); }
+            try {
+                await(server.apply(config, sides(), sharing));
+            } finally {
+                sharedPorts = await(server.boundPorts(Side.SHARED));
+            }
             error = null;
         } catch (Exception failure) {
             String message = withAdvice(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));

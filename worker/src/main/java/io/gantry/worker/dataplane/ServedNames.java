@@ -86,7 +86,8 @@ final class ServedNames implements AutoCloseable {
                     zones = zones.forwardingTo(new Forwarder(new ResolverConfig().servers()));
                 }
             }
-            zones.checks().reconcile(wired.checks()); server.serve(zones);
+            zones.checks().reconcile(wired.checks());
+            server.serve(zones);
         } finally {
             if (old == null) {
                 server.start();

@@ -65,13 +65,16 @@ final class Transports {
     }
 
     /** Its servers have these channels. */
-static Vertx withServers(ChannelFactory<ServerChannel> channels) {
-return vertx(1, new NioTransport() {
-@Override public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) { return channels; }
-});
-}
+    static Vertx withServers(ChannelFactory<ServerChannel> channels) {
+        return vertx(1, new NioTransport() {
+            @Override
+            public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) {
+                return channels;
+            }
+        });
+    }
 
-private static <C extends Channel> C reusePort(C channel) {
+    private static <C extends Channel> C reusePort(C channel) {
         channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         return channel;
     }

@@ -1,21 +1,20 @@
 package io.gantry.worker.dns;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.gantry.common.dns.DnsConfig;
-import java.util.HashMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-
-import org.xbill.DNS.ARecord;
-import org.xbill.DNS.AAAARecord;
-
-import org.xbill.DNS.Record;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.Record;
+
 /** Finds the addresses of workers that do not accept connections, without the control plane. */
 public final class AddressChecks {
     private static final Duration INTERVAL = Duration.ofSeconds(2);

@@ -161,7 +161,9 @@ public final class NameServer implements AutoCloseable {
     }
 
     @Override
-    public void close() { zones.checks().reconcile(List.of()); close(udp);
+    public void close() {
+        zones.checks().reconcile(List.of());
+        close(udp);
         close(tcp);
     }
 }

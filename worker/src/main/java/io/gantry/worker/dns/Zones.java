@@ -40,9 +40,11 @@ public final class Zones {
 
     private final Indexes complete;
     private final Indexes partial;
-    private final @Nullable Forwarder forwarder; private final AddressChecks checks;
+    private final @Nullable Forwarder forwarder;
+    private final AddressChecks checks;
 
-    private Zones(Indexes complete, Indexes partial, @Nullable Forwarder forwarder, AddressChecks checks) { this.checks = checks;
+    private Zones(Indexes complete, Indexes partial, @Nullable Forwarder forwarder, AddressChecks checks) {
+        this.checks = checks;
         this.complete = complete;
         this.partial = partial;
         this.forwarder = forwarder;
@@ -65,10 +67,13 @@ public final class Zones {
 
     /** Forwards the names that the zones do not answer. */
     public Zones forwardingTo(Forwarder next) {
-        return new Zones(complete, partial, next, checks); }
+        return new Zones(complete, partial, next, checks);
+    }
 
-/** Those of this and all later versions. */
-public AddressChecks checks() { return checks; }
+    /** Those of this and all later versions. */
+    public AddressChecks checks() {
+        return checks;
+    }
 
     boolean isRecursive() {
         return forwarder != null;

@@ -1,13 +1,12 @@
 package io.gantry.worker.network;
 
-import java.util.Collection;
-import java.util.HashSet;
-
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,13 +32,16 @@ public final class BalancerFronts {
 
     /** The local port of each listener port. All balancer nodes compute the same. */
     public static Map<Integer, Integer> localPorts(BalancerConfig config) {
-return localPorts(config.listeners().stream().map(BalancerConfig.Listener::port).toList());
-}
+        return localPorts(
+                config.listeners().stream().map(BalancerConfig.Listener::port).toList());
+    }
 
-/** The same for the ports of one address. Beyond {@link #LOCAL_PORTS}, the highest get none. */
-public static Map<Integer, Integer> localPorts(Collection<Integer> listenerPorts) {
-var ports = new TreeMap<Integer, Integer>(); var used = new HashSet<Integer>();
-for (int port : listenerPorts.stream().sorted().distinct().limit(LOCAL_PORTS).toList()) {
+    /** The same for the ports of one address. Beyond {@link #LOCAL_PORTS}, the highest get none. */
+    public static Map<Integer, Integer> localPorts(Collection<Integer> listenerPorts) {
+        var ports = new TreeMap<Integer, Integer>();
+        var used = new HashSet<Integer>();
+        for (int port :
+                listenerPorts.stream().sorted().distinct().limit(LOCAL_PORTS).toList()) {
             int slot = port;
             while (!used.add(slot % LOCAL_PORTS)) {
                 slot++;
@@ -91,7 +93,9 @@ for (int port : listenerPorts.stream().sorted().distinct().limit(LOCAL_PORTS).to
     }
 
     static boolean contains(String cidr, String address) {
-        IpRange range = IpRange.lenient(cidr); return range != null && range.contains(IpRange.lenient(address.replaceFirst("%.*", "")));}
+        IpRange range = IpRange.lenient(cidr);
+        return range != null && range.contains(IpRange.lenient(address.replaceFirst("%.*", "")));
+    }
 
     public static boolean isLoopback(String address) {
         return address.startsWith("127.") || address.equals("::1");

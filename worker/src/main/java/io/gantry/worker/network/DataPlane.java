@@ -329,13 +329,15 @@ public final class DataPlane {
                         router.uplink().routerAddress(),
                         ResolverRoute.PORT,
                         dns.select(zones.privateZones()),
-                        dns.select(zones.publicZones()), List.of());
+                        dns.select(zones.publicZones()),
+                        List.of());
     }
 
     /** Gives a balancer node its namespace, unless it has one. */
     WiredBalancerNode wire(BalancerNode node, VpcNetwork vpc, Interface eni) throws IOException {
         WiredBalancerNode known = wired.get(node.id());
-        if (known == null || !known.node().address().equals(node.address())) { Path namespace = createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
+        if (known == null || !known.node().address().equals(node.address())) {
+            Path namespace = createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
             known = new WiredBalancerNode(node, namespace.toString(), BalancerFronts.device(host, node.address()));
             wired.put(node.id(), known);
         }

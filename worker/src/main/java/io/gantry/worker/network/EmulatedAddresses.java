@@ -39,7 +39,9 @@ final class EmulatedAddresses {
         var translated = new BalancerConfig(
                 config.arn(), config.type(), config.vpcId(), config.attributes(), config.listeners(), groups);
         return new WiredBalancerNode(
-                new BalancerNode(node.id(), node.address(), node.ingress(), node.nodes(), translated, node.shared()), null, null);
+                new BalancerNode(node.id(), node.address(), node.ingress(), node.nodes(), translated, node.shared()),
+                null,
+                null);
     }
 
     private static TargetGroupConfig translate(TargetGroupConfig group, Map<String, String> published) {

@@ -54,7 +54,9 @@ final class HostFilter {
     }
 
     /** Forwards the listener ports of exactly these balancer nodes. */
-    void forwardListeners(List<BalancerNode> all) throws IOException { List<BalancerNode> nodes = all.stream().filter(node -> !node.address().isEmpty()).toList();
+    void forwardListeners(List<BalancerNode> all) throws IOException {
+        List<BalancerNode> nodes =
+                all.stream().filter(node -> !node.address().isEmpty()).toList();
         applyTable(names.balancerTable(), BalancerFronts.nftables(names, nodes));
         balancerAddresses = nodes.stream().map(BalancerNode::address).toList();
     }

@@ -1,12 +1,11 @@
 package io.gantry.worker.network;
 
-import io.gantry.common.traffic.BalancerAddress;
-import java.util.List;
-import java.util.stream.Stream;
-
 import io.gantry.common.config.Settings;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.traffic.BalancerAddress;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tunnelMtu the largest packet that reaches all other workers
  * @param publicRange the CIDR from which tasks get public addresses; null if they get none
  * @param balancerRange the CIDR of the load balancers that this worker can host; null for none
-  * @param balancerAddresses those of this machine on which it serves internet-facing load balancers
+ * @param balancerAddresses those of this machine on which it serves internet-facing load balancers
  * @param dnsListener where it answers for public zones; null if it does not
  */
 public record NetworkSettings(
@@ -25,7 +24,9 @@ public record NetworkSettings(
         int tunnelPort,
         int tunnelMtu,
         @Nullable String publicRange,
-        @Nullable String balancerRange, List<BalancerAddress> balancerAddresses, @Nullable DnsListener dnsListener) {
+        @Nullable String balancerRange,
+        List<BalancerAddress> balancerAddresses,
+        @Nullable DnsListener dnsListener) {
     private static final int DEFAULT_TUNNEL_PORT = 8703;
     private static final int MIN_TUNNEL_MTU = 1_280;
     private static final int ETHERNET_MTU = 1_500;
@@ -50,16 +51,19 @@ public record NetworkSettings(
                     "TUNNEL_ADDRESS", "awsvpc needs the IPv4 address at which other workers reach this machine");
         }
         for (String name : List.of("DNS_LISTENER", "BALANCER_ADDRESSES")) {
-if (mode == Mode.DISABLED && settings.raw(name) != null) { settings.refuse(name, "needs the setting awsvpc, which is disabled"); }
-}
-List<BalancerAddress> shared = read(settings, "BALANCER_ADDRESSES", NetworkSettings::balancerAddresses);
-return new NetworkSettings(
+            if (mode == Mode.DISABLED && settings.raw(name) != null) {
+                settings.refuse(name, "needs the setting awsvpc, which is disabled");
+            }
+        }
+        List<BalancerAddress> shared = read(settings, "BALANCER_ADDRESSES", NetworkSettings::balancerAddresses);
+        return new NetworkSettings(
                 mode,
                 address == null ? "127.0.0.1" : address,
                 settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
                 settings.integer("TUNNEL_MTU", ETHERNET_MTU, MIN_TUNNEL_MTU, MAX_TUNNEL_MTU),
                 read(settings, "PUBLIC_RANGE", NetworkSettings::range),
-                read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange), shared == null ? List.of() : shared,
+                read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange),
+                shared == null ? List.of() : shared,
                 read(settings, "DNS_LISTENER", DnsListener::parse));
     }
 
@@ -78,15 +82,19 @@ return new NetworkSettings(
     }
 
     /** Reads addresses separated by commas, or throws an {@link IllegalArgumentException} that says why not. */
-public static List<BalancerAddress> balancerAddresses(String text) {
-List<BalancerAddress> addresses = Stream.of(text.split(",", -1)).filter(each -> !each.isBlank()).map(BalancerAddress::parse).distinct().toList();
-if (addresses.size() > BalancerAddress.MAX_PER_WORKER) {
-throw new IllegalArgumentException("expected at most " + BalancerAddress.MAX_PER_WORKER + " addresses");
-}
-return addresses;
-}
+    public static List<BalancerAddress> balancerAddresses(String text) {
+        List<BalancerAddress> addresses = Stream.of(text.split(",", -1))
+                .filter(each -> !each.isBlank())
+                .map(BalancerAddress::parse)
+                .distinct()
+                .toList();
+        if (addresses.size() > BalancerAddress.MAX_PER_WORKER) {
+            throw new IllegalArgumentException("expected at most " + BalancerAddress.MAX_PER_WORKER + " addresses");
+        }
+        return addresses;
+    }
 
-private static String range(String text) {
+    private static String range(String text) {
         IpRange range = IpRange.ipv4(text);
         if (!range.toString().equals(text) || range.prefix() < 16 || range.prefix() > 30) {
             throw new IllegalArgumentException(

@@ -1,7 +1,5 @@
 package io.gantry.worker.network;
 
-import io.gantry.common.traffic.BalancerAddress;
-
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.doctor.Finding;
@@ -10,6 +8,7 @@ import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.time.LoopThread;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.TaskNetworks;
@@ -154,9 +153,14 @@ public final class VpcNetworks implements AutoCloseable {
     }
 
     /** The addresses of this machine on which internet-facing balancers listen. */
-public List<String> balancerAddresses() { return settings.balancerAddresses().stream().map(BalancerAddress::local).distinct().toList(); }
+    public List<String> balancerAddresses() {
+        return settings.balancerAddresses().stream()
+                .map(BalancerAddress::local)
+                .distinct()
+                .toList();
+    }
 
-public ServiceConnectTasks serviceConnect() {
+    public ServiceConnectTasks serviceConnect() {
         return serviceConnect;
     }
 
@@ -178,7 +182,7 @@ public ServiceConnectTasks serviceConnect() {
             attributes.put(BalancerNode.RANGE_ATTRIBUTE, range);
         }
         attributes.putAll(BalancerAddress.attributes(settings.balancerAddresses()));
-if (settings.publicRange() != null) {
+        if (settings.publicRange() != null) {
             attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
         }
         if (settings.dnsListener() != null) {

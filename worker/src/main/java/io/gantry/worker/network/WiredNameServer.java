@@ -1,10 +1,9 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.dns.DnsConfig;
-import java.util.Objects;
-
 import io.gantry.common.dns.Zone;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the path of a VPC's router; null for the authoritative listener, in the host
  */
 public record WiredNameServer(
-        @Nullable String namespace, String address, int port, List<Zone> privateZones, List<Zone> publicZones, List<DnsConfig.Check> checks) {
-public WiredNameServer { checks = Objects.requireNonNullElse(checks, List.of()); }
+        @Nullable String namespace,
+        String address,
+        int port,
+        List<Zone> privateZones,
+        List<Zone> publicZones,
+        List<DnsConfig.Check> checks) {
+    public WiredNameServer {
+        checks = Objects.requireNonNullElse(checks, List.of());
+    }
 }

@@ -1,14 +1,15 @@
 package io.gantry.worker.balancer;
 
-import java.util.Base64;
-import java.security.KeyStore;
-import java.nio.file.Path;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gantry.common.traffic.BalancerConfig.Certificate;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Base64;
+
 /** Makes self-signed certificates. */
 public final class TestCertificates {
-private TestCertificates() {}
+    private TestCertificates() {}
 
     public static Certificate create(Path directory, String algorithm, String name) throws Exception {
         Path file = directory.resolve(algorithm);
@@ -45,5 +46,4 @@ private TestCertificates() {}
                 + label
                 + "-----\n";
     }
-
 }

@@ -148,7 +148,8 @@ final class ReplacementTest {
         return new GantryNetworkMessage(
                 List.of(vpc),
                 List.of(new BalancerNode("node", address, ALL, List.of("node"), config)),
-                new DnsConfig(List.of(zone), List.of(new DnsConfig.VpcZones(7, List.of(0), List.of())), List.of(), List.of()),
+                new DnsConfig(
+                        List.of(zone), List.of(new DnsConfig.VpcZones(7, List.of(0), List.of())), List.of(), List.of()),
                 List.of(new ServiceConnectNamespace(
                         List.of(OneTaskProxy.endpoint("back", 80, AppProtocol.HTTP, 8080)), List.of(client))),
                 1);

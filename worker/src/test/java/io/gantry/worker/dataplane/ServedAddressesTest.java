@@ -1,40 +1,40 @@
 package io.gantry.worker.dataplane;
 
-import org.junit.jupiter.api.AfterEach;
-import io.gantry.common.time.Await;
-import io.gantry.common.traffic.BalancerConfig;
-import io.gantry.common.traffic.BalancerNode;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.List;
-import io.gantry.common.traffic.ListenerRule;
-import java.util.Map;
-import java.nio.file.Path;
-import io.gantry.common.traffic.SharedPort;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.gantry.common.net.TestPorts;
-import java.util.TreeMap;
-import io.gantry.common.model.VpcNetwork;
-import io.gantry.worker.network.WiredBalancerNode;
-
-import java.net.ConnectException;
-import java.net.SocketException;
-import io.gantry.worker.balancer.TestCertificates;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
+import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.ListenerRule;
+import io.gantry.common.traffic.SharedPort;
+import io.gantry.worker.balancer.TestCertificates;
+import io.gantry.worker.network.WiredBalancerNode;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.vertx.core.Vertx;
-import java.net.Socket;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Balancers that share the addresses of the loopback, with real sockets. */
 @Tag("not-quick")
 final class ServedAddressesTest {
@@ -58,20 +58,42 @@ final class ServedAddressesTest {
     }
 
     /** It owns ID.test, answers with its id, and admits the clients of one range. */
-    private void add(String id, String account, int listenerPort, String admitted, BalancerConfig.Certificate... certificates) throws IOException {
+    private void add(
+            String id, String account, int listenerPort, String admitted, BalancerConfig.Certificate... certificates)
+            throws IOException {
         Protocol protocol = certificates.length == 0 ? Protocol.HTTP : Protocol.HTTPS;
-        var rule = new ListenerRule("default", List.of(), null, null, new ListenerRule.FixedResponse(200, "text/plain", id));
-        var listener = new BalancerConfig.Listener("l", protocol, listenerPort, null, List.of(), List.of(certificates), Map.of(), List.of(rule));
-        var config = new BalancerConfig(id, BalancerConfig.Type.APPLICATION, "vpc", Map.of(), List.of(listener), List.of());
-        var shared = new BalancerNode.Shared(account, List.of(id + ".test", "*." + id + ".test"), List.of(new SharedPort(listenerPort, protocol)), admitted.contains(":"));
-        nodes.put(id, new WiredBalancerNode(new BalancerNode(id, "", List.of(new VpcNetwork.Rule(-1, -1, -1, admitted, null)), List.of(id), config, shared), null, null));
+        var rule = new ListenerRule(
+                "default", List.of(), null, null, new ListenerRule.FixedResponse(200, "text/plain", id));
+        var listener = new BalancerConfig.Listener(
+                "l", protocol, listenerPort, null, List.of(), List.of(certificates), Map.of(), List.of(rule));
+        var config =
+                new BalancerConfig(id, BalancerConfig.Type.APPLICATION, "vpc", Map.of(), List.of(listener), List.of());
+        var shared = new BalancerNode.Shared(
+                account,
+                List.of(id + ".test", "*." + id + ".test"),
+                List.of(new SharedPort(listenerPort, protocol)),
+                admitted.contains(":"));
+        nodes.put(
+                id,
+                new WiredBalancerNode(
+                        new BalancerNode(
+                                id,
+                                "",
+                                List.of(new VpcNetwork.Rule(-1, -1, -1, admitted, null)),
+                                List.of(id),
+                                config,
+                                shared),
+                        null,
+                        null));
         reconcile(Role.ALONE);
     }
 
     private void reconcile(Role role) throws IOException {
         addresses.prepare(new ServedAddresses.Desired(List.of(V4, V6), false, Map.of()), List.copyOf(nodes.values()));
         for (WiredBalancerNode wired : nodes.values()) {
-            served.computeIfAbsent(wired.node().id(), _ -> new ServedBalancerNode(host, new SharedListeners(directory, 1), directory, wired))
+            served.computeIfAbsent(
+                            wired.node().id(),
+                            _ -> new ServedBalancerNode(host, new SharedListeners(directory, 1), directory, wired))
                     .reconcile(wired, 1, role, addresses.sharing(wired.node()));
         }
         addresses.reconcile(served.values(), role);
@@ -88,12 +110,16 @@ final class ServedAddressesTest {
         try (socket) {
             var requests = new StringBuilder();
             for (int i = 0; i < hosts.length; i++) {
-                requests.append("GET / HTTP/1.1\r\n%sHost: %s\r\n%s\r\n".formatted(header, hosts[i], i == hosts.length - 1 ? "Connection: close\r\n" : ""));
+                requests.append("GET / HTTP/1.1\r\n%sHost: %s\r\n%s\r\n"
+                        .formatted(header, hosts[i], i == hosts.length - 1 ? "Connection: close\r\n" : ""));
             }
             socket.getOutputStream().write(requests.toString().getBytes(StandardCharsets.US_ASCII));
-            return Stream.of(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).split("HTTP/1.1 ", -1))
+            return Stream.of(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                            .split("HTTP/1.1 ", -1))
                     .skip(1)
-                    .map(each -> each.startsWith("200") ? each.substring(each.indexOf("\r\n\r\n") + 4) : each.substring(0, 3))
+                    .map(each -> each.startsWith("200")
+                            ? each.substring(each.indexOf("\r\n\r\n") + 4)
+                            : each.substring(0, 3))
                     .toList();
         } catch (SocketException reset) {
             return List.of();
@@ -115,7 +141,8 @@ final class ServedAddressesTest {
         add("b", "2", port, "127.0.0.0/8");
         add("closed", "1", port, "192.0.2.0/24");
         assertThat(get("B.test.:80", "x.y.b.test", "any.test")).containsExactly("b", "b", "b");
-        assertThat(get(connect(V4), "Cookie: " + "x".repeat(60_000) + "\r\n", "b.test", "b.test")).containsExactly("b", "b");
+        assertThat(get(connect(V4), "Cookie: " + "x".repeat(60_000) + "\r\n", "b.test", "b.test"))
+                .containsExactly("b", "b");
         assertThat(get("any.test")).containsExactly("421");
         assertThat(get("closed.test")).isEmpty();
         assertThat(get("a.test", "closed.test")).containsExactly("a", "421");
@@ -150,14 +177,17 @@ final class ServedAddressesTest {
         assertThat(socket.getSession().getPeerPrincipal().getName()).isEqualTo("CN=b.test");
         assertThat(get(socket, "", "b.test", "a.test")).containsExactly("b", "421");
         assertThat(get(handshake("a.test"), "", "a.test")).containsExactly("a");
-        assertThatThrownBy(() -> handshake("any.test")).isInstanceOf(SSLException.class).hasMessageContaining("unrecognized_name");
+        assertThatThrownBy(() -> handshake("any.test"))
+                .isInstanceOf(SSLException.class)
+                .hasMessageContaining("unrecognized_name");
     }
 
     @Test
     void aPortOfAnotherProgramIsReportedAndTakenOnceItIsFree() throws Exception {
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral(V4))) {
             add("a", "1", port, "127.0.0.0/8");
-            assertThat(addresses.error(nodes.get("a").node())).contains("port " + port + " of " + V4, "Another program");
+            assertThat(addresses.error(nodes.get("a").node()))
+                    .contains("port " + port + " of " + V4, "Another program");
         }
         Await.PROCESSES.until("the port", () -> {
             addresses.reconcile(served.values(), Role.ALONE);

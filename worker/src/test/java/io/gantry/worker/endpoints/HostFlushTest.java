@@ -57,8 +57,8 @@ final class HostFlushTest {
             var front = new HttpFront(Vertx.vertx(), _ -> Reply.text(200, "gantry 1"), null, "t");
             var machine = new LinuxMachine("169.254.170.2", 51_679, Clock.system());
             new SharedAddress("169.254.170.2", 80, machine, front, "gantry 1", new LoopThread("t")).begin();
-            var settings =
-                    new NetworkSettings(NetworkSettings.Mode.ENFORCED, "192.0.2.1", PORT, 1500, null, null, List.of(), null);
+            var settings = new NetworkSettings(
+                    NetworkSettings.Mode.ENFORCED, "192.0.2.1", PORT, 1500, null, null, List.of(), null);
             try (var networks = new VpcNetworks(settings, directory, () -> 51_679)) {
                 hostBalancer(networks);
                 String before = host.run(DESCRIBE, "sh");

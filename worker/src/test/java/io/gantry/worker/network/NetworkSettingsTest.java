@@ -1,13 +1,12 @@
 package io.gantry.worker.network;
 
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,12 +45,12 @@ final class NetworkSettingsTest {
         "DNS_LISTENER, 192.0.2.7:70000, expected one IPv4 address",
         "DNS_LISTENER, 192.0.2.7, needs the setting awsvpc",
         "BALANCER_ADDRESSES, 192.0.2.7, needs the setting awsvpc",
-"BALANCER_ADDRESSES, 0.0.0.0, expected one address",
-"BALANCER_ADDRESSES, 192.0.2.7/24, expected one address",
-"BALANCER_ADDRESSES, fe80::1, expected one address",
-"BALANCER_ADDRESSES, shop.example.com, expected one address",
-"BALANCER_ADDRESSES, 192.0.2.7=2001:db8::7, both be IPv4",
-"PUBLIC_RANGE, 10.0.0.0/8, expected a network",
+        "BALANCER_ADDRESSES, 0.0.0.0, expected one address",
+        "BALANCER_ADDRESSES, 192.0.2.7/24, expected one address",
+        "BALANCER_ADDRESSES, fe80::1, expected one address",
+        "BALANCER_ADDRESSES, shop.example.com, expected one address",
+        "BALANCER_ADDRESSES, 192.0.2.7=2001:db8::7, both be IPv4",
+        "PUBLIC_RANGE, 10.0.0.0/8, expected a network",
         "PUBLIC_RANGE, 127.0.0.0/24, used by the machine",
         "PUBLIC_RANGE, 192.0.2.0/24; flush ruleset, not an IPv4 address",
     })
@@ -69,9 +68,13 @@ final class NetworkSettingsTest {
         assertThat(HostNetwork.nameServers(file)).containsExactly("192.0.2.53", "192.0.2.9");
     }
 
-@Test
-void balancerAddressesAreReadAsPeopleTypeThem() {
-assertThat(NetworkSettings.balancerAddresses(" 192.0.2.7 = 10.0.0.7 ,[2001:DB8:0:0:1:0:0:0], ::1,, 2001:db8:0:1:1:1:1:1, 2001:0:0:1:0:0:1:1"))
- .map(Object::toString).containsExactly("192.0.2.7=10.0.0.7", "2001:db8:0:0:1::", "::1", "2001:db8:0:1:1:1:1:1", "2001::1:0:0:1:1");
-}
+    @Test
+    void balancerAddressesAreReadAsPeopleTypeThem() {
+        assertThat(
+                        NetworkSettings.balancerAddresses(
+                                " 192.0.2.7 = 10.0.0.7 ,[2001:DB8:0:0:1:0:0:0], ::1,, 2001:db8:0:1:1:1:1:1, 2001:0:0:1:0:0:1:1"))
+                .map(Object::toString)
+                .containsExactly(
+                        "192.0.2.7=10.0.0.7", "2001:db8:0:0:1::", "::1", "2001:db8:0:1:1:1:1:1", "2001::1:0:0:1:1");
+    }
 }

@@ -1,13 +1,13 @@
 package io.gantry.worker.balancer.core;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-import java.nio.ByteBuffer;
-import java.nio.BufferUnderflowException;
-import java.io.DataInputStream;
 /**
  * What the first bytes of a connection say about the server that it is for. The balancer that gets the connection
  * validates them.
@@ -55,7 +55,9 @@ public record Preamble(boolean tls, String name, String target) {
                 if (type == SERVER_NAME_EXTENSION) {
                     // The list's length and the name's type.
                     take(extension, 3);
-                    return StandardCharsets.ISO_8859_1.decode(take(extension, extension.getChar())).toString();
+                    return StandardCharsets.ISO_8859_1
+                            .decode(take(extension, extension.getChar()))
+                            .toString();
                 }
             }
             return "";
@@ -84,7 +86,8 @@ public record Preamble(boolean tls, String name, String target) {
         do {
             line = line(in.readUnsignedByte(), in);
         } while (!line.isEmpty() && !line.regionMatches(true, 0, "host:", 0, 5));
-        return new Preamble(false, line.isEmpty() ? "" : withoutPort(line.substring(5).strip()), target);
+        return new Preamble(
+                false, line.isEmpty() ? "" : withoutPort(line.substring(5).strip()), target);
     }
 
     private static String line(int first, DataInputStream in) throws IOException {

@@ -1,25 +1,26 @@
 package io.gantry.worker.balancer.core;
 
-import java.util.Arrays;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import java.io.EOFException;
+import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class PreambleTest {
     private static Preamble read(byte[] bytes) throws IOException {
         return Preamble.read(new ByteArrayInputStream(bytes));
@@ -38,16 +39,20 @@ final class PreambleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {
-        "GET / HTTP/1.1|Host: shop.test||; shop.test",
-        "|GET / HTTP/1.1|X-Host: a|hOST:\tShop.test:8080 ||; Shop.test",
-        "GET http://shop.test:80/a HTTP/1.1|Host: other.test||; shop.test",
-        "GET /?to=http://other.test HTTP/1.1|Host: [::1]:80||; [::1]",
-        "GET / HTTP/1.0||Host: body.test|; ''",
-    })
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "GET / HTTP/1.1|Host: shop.test||; shop.test",
+                "|GET / HTTP/1.1|X-Host: a|hOST:\tShop.test:8080 ||; Shop.test",
+                "GET http://shop.test:80/a HTTP/1.1|Host: other.test||; shop.test",
+                "GET /?to=http://other.test HTTP/1.1|Host: [::1]:80||; [::1]",
+                "GET / HTTP/1.0||Host: body.test|; ''",
+            })
     void aRequestNamesItsHost(String request, String host) throws IOException {
         for (String end : List.of("\r\n", "\n")) {
-            assertThat(read(request.replace("|", end).getBytes(StandardCharsets.US_ASCII)).name()).isEqualTo(host);
+            assertThat(read(request.replace("|", end).getBytes(StandardCharsets.US_ASCII))
+                            .name())
+                    .isEqualTo(host);
         }
     }
 
@@ -70,7 +75,9 @@ final class PreambleTest {
 
     @Fuzzing
     void anyBytesAreReadOrEndEarly() throws Exception {
-        List<byte[]> valid = List.of(hello("shop.test"), "GET http://a:1/ HTTP/1.1\r\nHost: [::1]:80\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        List<byte[]> valid = List.of(
+                hello("shop.test"),
+                "GET http://a:1/ HTTP/1.1\r\nHost: [::1]:80\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         var fuzzer = new Fuzzer();
         fuzzer.run(_ -> fuzzer.mutate(fuzzer.pick(valid)), bytes -> {
             try {

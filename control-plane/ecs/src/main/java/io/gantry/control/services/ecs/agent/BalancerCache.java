@@ -1,27 +1,22 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.common.traffic.BalancerAddress;
-import io.gantry.control.services.ebs.core.EbsVolume.Shared;
-import io.gantry.control.services.elb.core.SharedBalancers;
-import io.gantry.control.services.ec2.core.VpcNetworks;
-
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
-import io.gantry.control.services.ecs.core.state.Worker;
-
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.patch.KeyedList;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ec2.core.VpcNetworks;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerConfigs;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.SharedBalancers;
 import io.gantry.control.services.elb.core.TargetRow;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 
 /** The balancers that a node has rendered, kept up to date target by target. */
 final class BalancerCache {
@@ -43,7 +40,7 @@ final class BalancerCache {
     /** The rules of a balancer without security groups. */
     private static final List<VpcNetwork.Rule> ALLOW_ALL = List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
 
-private static final VpcNetwork.Rule ALLOW_IPV6 = new VpcNetwork.Rule(-1, -1, -1, "::/0", null);
+    private static final VpcNetwork.Rule ALLOW_IPV6 = new VpcNetwork.Rule(-1, -1, -1, "::/0", null);
 
     private final CertificateKeys keys;
 
@@ -99,7 +96,8 @@ private static final VpcNetwork.Rule ALLOW_IPV6 = new VpcNetwork.Rule(-1, -1, -1
      *
      * @param vpcs finds a VPC of the balancer's account and region by its id
      */
-    @Nullable BalancerNode get(State root, Placement placement, Worker worker, Function<String, VpcNetwork> vpcs) { Placement.Node balancerNode = placement.nodeOn(worker.id());
+    @Nullable BalancerNode get(State root, Placement placement, Worker worker, Function<String, VpcNetwork> vpcs) {
+        Placement.Node balancerNode = placement.nodeOn(worker.id());
         State state = root.in(placement.region());
         Resource<ElbState.BalancerRow> row = ElbState.BALANCERS.find(state, placement.balancerArn());
         if (balancerNode == null || row == null) {
@@ -109,22 +107,37 @@ private static final VpcNetwork.Rule ALLOW_IPV6 = new VpcNetwork.Rule(-1, -1, -1
         KeyedList<VpcNetwork.Group> known =
                 KeyedList.from(vpcs.apply(config.vpcId()).groups());
         List<String> groups = row.model().balancer().securityGroups();
-        var ingress = new ArrayList<>(groups.isEmpty() ? ALLOW_ALL : groups.stream().distinct().sorted()
- .flatMap(id -> Stream.ofNullable(known.find(id))).flatMap(group -> group.ingress().stream()).toList());
-BalancerNode.Shared shared = shared(root, row.model().balancer(), worker);
-if (shared != null && shared.ipv6()) {
-ingress.addAll(groups.isEmpty() ? List.of(ALLOW_IPV6) : VpcNetworks.ipv6Ingress(state, groups));
-}
-return new BalancerNode(balancerNode.id(),
-shared == null || placement.isIn(worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE)) ? placement.address() : "",
-List.copyOf(ingress),placement.nodes().stream().map(Placement.Node::id).toList(),
-                balancerNode.retired() ? config.withoutListeners() : config, shared); }
+        var ingress = new ArrayList<>(
+                groups.isEmpty()
+                        ? ALLOW_ALL
+                        : groups.stream()
+                                .distinct()
+                                .sorted()
+                                .flatMap(id -> Stream.ofNullable(known.find(id)))
+                                .flatMap(group -> group.ingress().stream())
+                                .toList());
+        BalancerNode.Shared shared = shared(root, row.model().balancer(), worker);
+        if (shared != null && shared.ipv6()) {
+            ingress.addAll(groups.isEmpty() ? List.of(ALLOW_IPV6) : VpcNetworks.ipv6Ingress(state, groups));
+        }
+        return new BalancerNode(
+                balancerNode.id(),
+                shared == null || placement.isIn(worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE))
+                        ? placement.address()
+                        : "",
+                List.copyOf(ingress),
+                placement.nodes().stream().map(Placement.Node::id).toList(),
+                balancerNode.retired() ? config.withoutListeners() : config,
+                shared);
+    }
 
-private static BalancerNode.@Nullable Shared shared(State root, LoadBalancer balancer, Worker worker) {
-SharedBalancers.Row row = root.get(SharedBalancers.TABLE, balancer.loadBalancerArn());
-return row == null || BalancerAddress.in(worker.attributes()).isEmpty() ? null
- : new BalancerNode.Shared(row.account(), row.names(), row.ports(), balancer.ipAddressType() == IpAddressType.DUALSTACK);
-}
+    private static BalancerNode.@Nullable Shared shared(State root, LoadBalancer balancer, Worker worker) {
+        SharedBalancers.Row row = root.get(SharedBalancers.TABLE, balancer.loadBalancerArn());
+        return row == null || BalancerAddress.in(worker.attributes()).isEmpty()
+                ? null
+                : new BalancerNode.Shared(
+                        row.account(), row.names(), row.ports(), balancer.ipAddressType() == IpAddressType.DUALSTACK);
+    }
 
     /** Leaves out a certificate whose key cannot be decrypted, so that the worker still gets everything else. */
     private BalancerConfig config(State state, String balancerArn) {

@@ -29,7 +29,8 @@ final class BalancerRoutes {
         var routes = new ArrayList<VpcNetwork.Balancer>();
         for (Placement placement : BalancerNodes.placements(root).toList()) {
             var row = ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn());
-            if (row == null || !placement.hasAddress()) { continue;
+            if (row == null || !placement.hasAddress()) {
+                continue;
             }
             LoadBalancer balancer = row.model().balancer();
             boolean own = balancer.vpcId().equals(vpc.id());

@@ -1,7 +1,5 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.control.services.elb.core.SharedBalancers;
-
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
@@ -9,6 +7,7 @@ import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.agent.ZoneBudget.Use;
+import io.gantry.control.services.elb.core.SharedBalancers;
 import io.gantry.control.services.route53.core.RecordSource;
 import io.gantry.control.services.route53.core.RenderedZone;
 import io.gantry.control.services.route53.core.ZoneRenderer;
@@ -111,7 +110,8 @@ public final class ZoneCache {
                                     root,
                                     account,
                                     listener,
-                                    zones -> zones.published(listener.replaceFirst(":.*", ""))), listener == null ? List.of() : SharedBalancers.checks(root));
+                                    zones -> zones.published(listener.replaceFirst(":.*", ""))),
+                    listener == null ? List.of() : SharedBalancers.checks(root));
         });
     }
 
@@ -158,6 +158,7 @@ public final class ZoneCache {
                         .map(each -> new DnsConfig.VpcZones(
                                 each.vni(), indexes.apply(each.privateZones()), indexes.apply(each.publicZones())))
                         .toList(),
-                indexes.apply(published), checks);
+                indexes.apply(published),
+                checks);
     }
 }

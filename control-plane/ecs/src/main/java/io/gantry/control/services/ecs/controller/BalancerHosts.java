@@ -1,25 +1,25 @@
 package io.gantry.control.services.ecs.controller;
 
-import io.gantry.common.traffic.BalancerAddress;
-import io.gantry.common.traffic.BalancerNode;
-import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.FargatePool;
-import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.common.model.IpRange;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.gantry.control.services.elb.core.SharedBalancers;
-import io.gantry.common.table.SortedTable;
-import io.gantry.control.kernel.state.State;
-import java.util.TreeMap;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
-
+import io.gantry.common.table.SortedTable;
+import io.gantry.common.traffic.BalancerAddress;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.Placement;
 import io.gantry.control.services.elb.core.Placement.Node;
+import io.gantry.control.services.elb.core.SharedBalancers;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /** Decides which workers can host a balancer. Pure. */
 final class BalancerHosts {
     /** How long a balancer node keeps its place while its worker is disconnected. */
@@ -66,7 +66,8 @@ final class BalancerHosts {
 
     boolean admits(Worker worker, Placement placement) {
         String account = placement.region().account();
-        return account.equals(Objects.requireNonNull(root.realm()).account()) || FargatePool.admits(root, worker, account);
+        return account.equals(Objects.requireNonNull(root.realm()).account())
+                || FargatePool.admits(root, worker, account);
     }
 
     /** Whether a worker can serve the balancer's own address. */
@@ -76,7 +77,9 @@ final class BalancerHosts {
 
     /** Whether a worker is to serve the balancer on its machine's addresses. */
     boolean shares(Worker worker, Placement placement) {
-        return sharing.containsKey(worker.id()) && root.get(SharedBalancers.TABLE, placement.balancerArn()) != null && admits(worker, placement);
+        return sharing.containsKey(worker.id())
+                && root.get(SharedBalancers.TABLE, placement.balancerArn()) != null
+                && admits(worker, placement);
     }
 
     boolean isEligible(Worker worker) {
@@ -86,15 +89,20 @@ final class BalancerHosts {
     /** Whether a balancer node is to stay. */
     boolean isWanted(Placement placement, Node balancerNode) {
         Worker worker = workerOf(placement, balancerNode);
-        return worker != null && !balancerNode.retired() && isEligible(worker)
+        return worker != null
+                && !balancerNode.retired()
+                && isEligible(worker)
                 && (worker.connected() || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
     }
 
     /** Null if the worker can no longer host the balancer node. */
     @Nullable Worker workerOf(Placement placement, Node balancerNode) {
         Worker worker = workers.get(balancerNode.worker());
-        return worker != null && worker.status() != Worker.Status.INACTIVE
-                && (servesOwnAddress(worker, placement) || shares(worker, placement))
-                && tunnelOf(worker).equals(balancerNode.tunnel()) ? worker : null;
+        return worker != null
+                        && worker.status() != Worker.Status.INACTIVE
+                        && (servesOwnAddress(worker, placement) || shares(worker, placement))
+                        && tunnelOf(worker).equals(balancerNode.tunnel())
+                ? worker
+                : null;
     }
 }

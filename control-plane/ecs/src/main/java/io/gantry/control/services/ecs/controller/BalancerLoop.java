@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the {@link BalancerPlanner}, the {@link SharingPlanner} and the {@link TargetHealthPlanner} for the whole installation: after changes, and
- * each second while there are balancers. It has one plan in flight at a time.
+ * Runs the {@link BalancerPlanner}, the {@link SharingPlanner} and the {@link TargetHealthPlanner} for the whole
+ * installation: after changes, and each second while there are balancers. It has one plan in flight at a time.
  */
 public final class BalancerLoop implements Controller {
     private static final Duration BATCH = Duration.ofMillis(100);
@@ -88,7 +88,8 @@ public final class BalancerLoop implements Controller {
         State state = replica.state();
         level = state.level();
         var plan = new ArrayList<>(BalancerPlanner.plan(state, clock.nowMillis()));
-        plan.addAll(SharingPlanner.plan(planned, state, clock.nowMillis())); plan.addAll(TargetHealthPlanner.plan(planned, state));
+        plan.addAll(SharingPlanner.plan(planned, state, clock.nowMillis()));
+        plan.addAll(TargetHealthPlanner.plan(planned, state));
         planned = state;
         periodic.cancel();
         if (!plan.isEmpty()) {

@@ -1,25 +1,25 @@
 package io.gantry.control.services.ecs.controller;
 
-import java.util.ArrayList;
-import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsNames;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.SharedBalancers;
+import io.gantry.control.services.route53.core.PublicAliases;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.gantry.control.services.route53.core.PublicAliases;
 import java.util.Set;
-import io.gantry.control.services.elb.core.SharedBalancers;
-import io.gantry.control.kernel.state.State;
-import java.util.stream.Stream;
 import java.util.TreeMap;
 import java.util.TreeSet;
-
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.elb.core.Placement;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Decides which balancer owns each name on the workers' addresses: the first that claims it. Pure. */
 final class SharedNames {
     /** Lists names whose DNS records are kept elsewhere. */
@@ -27,7 +27,8 @@ final class SharedNames {
 
     private static final int MAX_NAMES = 1_000;
     private static final int MAX_REJECTIONS = 5;
-    private static final Pattern NAME = Pattern.compile("(\\*\\.[a-z0-9_-]{1,63}\\.)?[a-z0-9_-]{1,63}(\\.[a-z0-9_-]{1,63})*");
+    private static final Pattern NAME =
+            Pattern.compile("(\\*\\.[a-z0-9_-]{1,63}\\.)?[a-z0-9_-]{1,63}(\\.[a-z0-9_-]{1,63})*");
 
     /** The members of a {@link SharedBalancers.Row}. */
     record Granted(List<String> names, List<String> rejections) {}
@@ -46,7 +47,10 @@ final class SharedNames {
         var aliases = new HashMap<String, PublicAliases>();
         var claims = new HashMap<String, Set<String>>();
         for (Placement placement : shared) {
-            Set<String> claimed = claims(root, placement, aliases.computeIfAbsent(placement.account(), account -> new PublicAliases(root, account)));
+            Set<String> claimed = claims(
+                    root,
+                    placement,
+                    aliases.computeIfAbsent(placement.account(), account -> new PublicAliases(root, account)));
             claims.put(placement.balancerArn(), claimed);
             SharedBalancers.Row row = root.get(SharedBalancers.TABLE, placement.balancerArn());
             if (row != null) {
@@ -58,7 +62,8 @@ final class SharedNames {
             var result = new Granted(new ArrayList<>(List.of(dnsName(root, placement))), new ArrayList<>());
             for (String name : claims.getOrDefault(placement.balancerArn(), Set.of())) {
                 String rejection = result.names().size() > MAX_NAMES
-                        ? "The name %s is not served, because a load balancer can have %d names".formatted(name, MAX_NAMES)
+                        ? "The name %s is not served, because a load balancer can have %d names"
+                                .formatted(name, MAX_NAMES)
                         : names.claim(name, placement);
                 if (rejection == null) {
                     result.names().add(name);
@@ -72,7 +77,8 @@ final class SharedNames {
     }
 
     private static Resource<ElbState.BalancerRow> balancer(State root, Placement placement) {
-        return Check.present(ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn()), placement.balancerArn());
+        return Check.present(
+                ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn()), placement.balancerArn());
     }
 
     private static String dnsName(State root, Placement placement) {
@@ -87,7 +93,8 @@ final class SharedNames {
     /** A tag's value cannot have an asterisk in AWS, so a leading dot is a wildcard too. */
     private static Set<String> claims(State root, Placement placement, PublicAliases aliases) {
         var claimed = new TreeSet<String>();
-        for (String name : balancer(root, placement).tags().getOrDefault(TAG, "").split("[\\s,]+", -1)) {
+        for (String name :
+                balancer(root, placement).tags().getOrDefault(TAG, "").split("[\\s,]+", -1)) {
             claimed.add(plain(name.startsWith(".") ? '*' + name : name));
         }
         aliases.leadingTo(dnsName(root, placement)).forEach(name -> claimed.add(plain(name)));
@@ -103,18 +110,28 @@ final class SharedNames {
         }
         Placement owner = owners.containsKey(name) ? owners.get(name) : overlapping(name, claimant.account());
         if (owner != null) {
-            return owner.balancerArn().equals(claimant.balancerArn()) ? null
-                    : "The name %s belongs to %s".formatted(name, SharedBalancers.describe(owner.balancerArn(), owner.account(), claimant.account()));
+            return owner.balancerArn().equals(claimant.balancerArn())
+                    ? null
+                    : "The name %s belongs to %s"
+                            .formatted(
+                                    name,
+                                    SharedBalancers.describe(owner.balancerArn(), owner.account(), claimant.account()));
         }
         owners.put(name, claimant);
-        DnsNames.domainsOf(name).forEach(domain -> below.computeIfAbsent(domain, _ -> new TreeMap<>()).putIfAbsent(claimant.account(), claimant));
+        DnsNames.domainsOf(name)
+                .forEach(domain ->
+                        below.computeIfAbsent(domain, _ -> new TreeMap<>()).putIfAbsent(claimant.account(), claimant));
         return null;
     }
 
     /** A balancer of another account whose wildcard covers the name, or whose name this wildcard covers. */
     private @Nullable Placement overlapping(String name, String account) {
-        Map<String, Placement> covered = name.startsWith("*.") ? below.getOrDefault(name.substring(2), Map.of()) : Map.of();
-        return Stream.concat(DnsNames.domainsOf(name).stream().flatMap(domain -> Stream.ofNullable(owners.get("*." + domain))), covered.values().stream())
+        Map<String, Placement> covered =
+                name.startsWith("*.") ? below.getOrDefault(name.substring(2), Map.of()) : Map.of();
+        return Stream.concat(
+                        DnsNames.domainsOf(name).stream()
+                                .flatMap(domain -> Stream.ofNullable(owners.get("*." + domain))),
+                        covered.values().stream())
                 .filter(owner -> !owner.account().equals(account))
                 .findFirst()
                 .orElse(null);

@@ -1,23 +1,23 @@
 package io.gantry.control.services.ecs.controller;
 
-import java.util.ArrayList;
-import io.gantry.common.traffic.BalancerAddress;
-import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.traffic.BalancerAddress;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.agent.RegionChange;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.SharedBalancers;
+import io.gantry.control.services.route53.core.ZoneRenderer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.gantry.control.services.ecs.agent.RegionChange;
-import io.gantry.control.services.elb.core.SharedBalancers;
-import io.gantry.control.kernel.state.State;
 import java.util.TreeSet;
-import io.gantry.control.services.route53.core.ZoneRenderer;
-
-import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.elb.core.Placement;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
+
 /** Keeps the {@link SharedBalancers} in step with the workers' addresses and the names that balancers claim. Pure. */
 final class SharingPlanner {
     private SharingPlanner() {}
@@ -36,7 +36,9 @@ final class SharingPlanner {
         var shared = new ArrayList<Placement>();
         BalancerNodes.placements(root).forEach(placement -> {
             var balancer = ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn());
-            if (balancer != null && SharedBalancers.isEligible(balancer) && hosts.sharing().stream().anyMatch(worker -> hosts.admits(worker, placement))) {
+            if (balancer != null
+                    && SharedBalancers.isEligible(balancer)
+                    && hosts.sharing().stream().anyMatch(worker -> hosts.admits(worker, placement))) {
                 shared.add(placement);
             } else if (root.get(SharedBalancers.TABLE, placement.balancerArn()) != null) {
                 commands.add(new SharedBalancers.Remove(placement.balancerArn()));
@@ -47,12 +49,18 @@ final class SharingPlanner {
         for (Placement placement : shared) {
             String arn = placement.balancerArn();
             SharedBalancers.Row row = root.get(SharedBalancers.TABLE, arn);
-            SharedNames.Granted known = row == null ? new SharedNames.Granted(List.of(), List.of()) : new SharedNames.Granted(row.names(), row.rejections());
+            SharedNames.Granted known = row == null
+                    ? new SharedNames.Granted(List.of(), List.of())
+                    : new SharedNames.Granted(row.names(), row.rejections());
             SharedNames.Granted names = granted.getOrDefault(arn, known);
             List<String> addresses = addresses(root, hosts, placement);
-            if (row == null || !names.equals(known) || !addresses.equals(row.addresses())
+            if (row == null
+                    || !names.equals(known)
+                    || !addresses.equals(row.addresses())
                     || (changed && !row.ports().equals(SharedBalancers.ports(root.in(placement.region()), arn)))) {
-                commands.add(new Command.Within(placement.region(), new SharedBalancers.Put(arn, names.names(), names.rejections(), addresses)));
+                commands.add(new Command.Within(
+                        placement.region(),
+                        new SharedBalancers.Put(arn, names.names(), names.rejections(), addresses)));
             }
         }
         return commands;
@@ -79,20 +87,27 @@ final class SharingPlanner {
     /** Those of the workers that serve the balancer and stay; if there is none, of those that host it or may do so. */
     private static List<String> addresses(State root, BalancerHosts hosts, Placement placement) {
         State state = root.in(placement.region());
-        List<Worker> admitting = hosts.sharing().stream().filter(worker -> hosts.admits(worker, placement)).toList();
-        List<Worker> serving = admitting.stream().filter(worker -> {
+        List<Worker> admitting = hosts.sharing().stream()
+                .filter(worker -> hosts.admits(worker, placement))
+                .toList();
+        List<Worker> serving = admitting.stream()
+                .filter(worker -> {
                     Placement.Node node = placement.nodeOn(worker.id());
                     return node != null && hosts.isWanted(placement, node) && BalancerNodes.serves(state, node);
-                }).toList();
+                })
+                .toList();
         var balancer = Check.present(ElbState.BALANCERS.find(state, placement.balancerArn()), placement.balancerArn());
         boolean ipv6 = balancer.model().balancer().ipAddressType() == IpAddressType.DUALSTACK;
-        List<Worker> hosting = admitting.stream().filter(worker -> placement.nodeOn(worker.id()) != null).toList();
-return (!serving.isEmpty() ? serving : !hosting.isEmpty() ? hosting : admitting).stream()
-                .flatMap(worker -> BalancerAddress.in(worker.attributes()).stream())
-                .filter(address -> ipv6 || !address.ipv6())
-                .map(BalancerAddress::toString)
-                .distinct()
-                .sorted()
+        List<Worker> hosting = admitting.stream()
+                .filter(worker -> placement.nodeOn(worker.id()) != null)
                 .toList();
+        return (!serving.isEmpty() ? serving : !hosting.isEmpty() ? hosting : admitting)
+                .stream()
+                        .flatMap(worker -> BalancerAddress.in(worker.attributes()).stream())
+                        .filter(address -> ipv6 || !address.ipv6())
+                        .map(BalancerAddress::toString)
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 }

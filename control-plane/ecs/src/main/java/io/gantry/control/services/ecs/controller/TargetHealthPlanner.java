@@ -61,7 +61,8 @@ final class TargetHealthPlanner {
             Worker worker = ClusterState.of(root).workers().get(node.worker());
             NodeStatus status = root.in(placement.region()).get(BalancerNodes.STATUS, node.id());
             if (worker != null
-                    && worker.status() != Worker.Status.INACTIVE && BalancerHosts.offers(worker)
+                    && worker.status() != Worker.Status.INACTIVE
+                    && BalancerHosts.offers(worker)
                     && worker.connected()
                     && !node.retired()
                     && status != null) {

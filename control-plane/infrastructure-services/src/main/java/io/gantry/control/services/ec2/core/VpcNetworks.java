@@ -137,13 +137,17 @@ public final class VpcNetworks {
     }
 
     /** The inbound rules of some groups for IPv6 ranges, which only the clients of load balancers match. */
-public static List<VpcNetwork.Rule> ipv6Ingress(View stored, List<String> groupIds) {
-View view = DefaultVpc.include(stored);
-return groupIds.stream().flatMap(id -> Ec2State.rulesOf(view, id)).map(Resource::model)
- .filter(rule -> !rule.isEgress() && rule.cidrIpv6() != null).map(VpcNetworks::ruleOf).toList();
-}
+    public static List<VpcNetwork.Rule> ipv6Ingress(View stored, List<String> groupIds) {
+        View view = DefaultVpc.include(stored);
+        return groupIds.stream()
+                .flatMap(id -> Ec2State.rulesOf(view, id))
+                .map(Resource::model)
+                .filter(rule -> !rule.isEgress() && rule.cidrIpv6() != null)
+                .map(VpcNetworks::ruleOf)
+                .toList();
+    }
 
-private static VpcNetwork.Rule ruleOf(SecurityGroupRule rule) {
+    private static VpcNetwork.Rule ruleOf(SecurityGroupRule rule) {
         int protocol = switch (rule.ipProtocol()) {
             case "icmp" -> 1;
             case "tcp" -> 6;
@@ -154,6 +158,11 @@ private static VpcNetwork.Rule ruleOf(SecurityGroupRule rule) {
         String group = rule.referencedGroupInfo() == null
                 ? null
                 : rule.referencedGroupInfo().groupId();
-        return new VpcNetwork.Rule(protocol, rule.fromPort(), rule.toPort(), rule.cidrIpv4() == null ? rule.cidrIpv6() : rule.cidrIpv4(), group);
+        return new VpcNetwork.Rule(
+                protocol,
+                rule.fromPort(),
+                rule.toPort(),
+                rule.cidrIpv4() == null ? rule.cidrIpv6() : rule.cidrIpv4(),
+                group);
     }
 }

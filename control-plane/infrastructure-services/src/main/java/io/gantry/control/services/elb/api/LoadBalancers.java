@@ -303,7 +303,6 @@ final class LoadBalancers {
                 .build();
     }
 
-    
     private static String addressType(SdkPojo request, String otherwise) {
         String type = RequestMembers.texts(request, "IpAddressType").stream()
                 .findFirst()

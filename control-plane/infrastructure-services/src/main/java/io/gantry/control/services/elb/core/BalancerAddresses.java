@@ -39,7 +39,8 @@ public final class BalancerAddresses {
 
     static void declare(Schema.Builder schema) {
         schema.tables(POOL).command("elb.setRanges", 2, SetRanges.class, BalancerAddresses::setRanges);
-        BalancerNodes.declare(schema); SharedBalancers.declare(schema);
+        BalancerNodes.declare(schema);
+        SharedBalancers.declare(schema);
     }
 
     private static Reply setRanges(Tx tx, SetRanges command) {
@@ -75,10 +76,13 @@ public final class BalancerAddresses {
 
     private static Stream<Placement> inPool(View view) {
         List<IpRange> pool = pool(view);
-        return view.get(BalancerNodes.PLACEMENTS).values().filter(Placement::hasAddress).filter(placement -> {
-            IpRange address = IpRange.ipv4(placement.address());
-            return pool.stream().anyMatch(range -> range.contains(address));
-        });
+        return view.get(BalancerNodes.PLACEMENTS)
+                .values()
+                .filter(Placement::hasAddress)
+                .filter(placement -> {
+                    IpRange address = IpRange.ipv4(placement.address());
+                    return pool.stream().anyMatch(range -> range.contains(address));
+                });
     }
 
     /** Rejects a new balancer if the free addresses are reserved for other accounts. */
@@ -111,19 +115,26 @@ public final class BalancerAddresses {
                 .filter(each -> !used.contains(each))
                 .findFirst()
                 .orElse(null);
-        if (address != null) { place(tx, balancerArn, address); } return address; }
+        if (address != null) {
+            place(tx, balancerArn, address);
+        }
+        return address;
+    }
 
-/** Takes an empty address for a balancer that has none of its own. */
-static void place(Tx tx, String balancerArn, String address) {
-tx.put(BalancerNodes.PLACEMENTS, new Placement(balancerArn, Check.present(tx.realm(), "realm").home(), address, List.of()));
-}
+    /** Takes an empty address for a balancer that has none of its own. */
+    static void place(Tx tx, String balancerArn, String address) {
+        tx.put(
+                BalancerNodes.PLACEMENTS,
+                new Placement(balancerArn, Check.present(tx.realm(), "realm").home(), address, List.of()));
+    }
 
     /** Frees a balancer's address, its nodes and their network interfaces. */
     public static void release(Tx tx, String balancerArn) {
         Placement placement = tx.get(BalancerNodes.PLACEMENTS, balancerArn);
         if (placement != null) {
             placement.nodes().forEach(node -> BalancerNodes.release(tx, node));
-            tx.remove(BalancerNodes.PLACEMENTS, balancerArn); tx.remove(SharedBalancers.TABLE, balancerArn);
+            tx.remove(BalancerNodes.PLACEMENTS, balancerArn);
+            tx.remove(SharedBalancers.TABLE, balancerArn);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.gantry.control.services.elb.core;
 
-import io.gantry.common.traffic.BalancerAddress;
-import java.util.List;
-
 import io.gantry.common.dns.DnsNames;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.control.kernel.state.State;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,17 +13,17 @@ import java.util.regex.Pattern;
 /** Maps the {@code DNSName} of balancers to their addresses. */
 public final class BalancerNames {
     /** For a balancer without an address of its own, if the installation has no domain. Only Gantry resolves it. */
-static final String DEFAULT_DOMAIN = "elb.gantry.internal";
+    static final String DEFAULT_DOMAIN = "elb.gantry.internal";
 
-/**
- * Where a balancer is reached.
- *
- * @param own its own address, if it has one
- * @param shared the published addresses of the workers that serve it
- */
-public record Addresses(List<String> own, List<String> shared) {}
+    /**
+     * Where a balancer is reached.
+     *
+     * @param own its own address, if it has one
+     * @param shared the published addresses of the workers that serve it
+     */
+    public record Addresses(List<String> own, List<String> shared) {}
 
-private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
+    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
 
     private BalancerNames() {}
 
@@ -39,11 +38,11 @@ private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
     }
 
     /** Whether other name servers can follow a CNAME record to a {@code DNSName}. */
-public static boolean isResolvable(String dnsName) {
-return !isAddress(dnsName) && !DnsNames.isWithin(DnsNames.normalize(dnsName), DEFAULT_DOMAIN + '.');
-}
+    public static boolean isResolvable(String dnsName) {
+        return !isAddress(dnsName) && !DnsNames.isWithin(DnsNames.normalize(dnsName), DEFAULT_DOMAIN + '.');
+    }
 
-/** Addresses by normalized {@code DNSName}, for the balancers of some accounts. */
+    /** Addresses by normalized {@code DNSName}, for the balancers of some accounts. */
     public static SortedMap<String, Addresses> addresses(State root, Predicate<String> accounts) {
         var addresses = new TreeMap<String, Addresses>();
         BalancerNodes.placements(root)
@@ -57,9 +56,15 @@ return !isAddress(dnsName) && !DnsNames.isWithin(DnsNames.normalize(dnsName), DE
         return addresses;
     }
 
-private static Addresses of(State root, Placement placement) {
-SharedBalancers.Row row = root.get(SharedBalancers.TABLE, placement.balancerArn());
-return new Addresses(placement.hasAddress() ? List.of(placement.address()) : List.of(),
-  row == null ? List.of() : row.addresses().stream().map(each -> BalancerAddress.parse(each).published()).distinct().toList());
-}
+    private static Addresses of(State root, Placement placement) {
+        SharedBalancers.Row row = root.get(SharedBalancers.TABLE, placement.balancerArn());
+        return new Addresses(
+                placement.hasAddress() ? List.of(placement.address()) : List.of(),
+                row == null
+                        ? List.of()
+                        : row.addresses().stream()
+                                .map(each -> BalancerAddress.parse(each).published())
+                                .distinct()
+                                .toList());
+    }
 }

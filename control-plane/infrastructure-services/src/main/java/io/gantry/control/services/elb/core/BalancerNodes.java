@@ -83,7 +83,9 @@ public final class BalancerNodes {
         LoadBalancerState.Builder state = LoadBalancerState.builder();
         if (nodes.stream().anyMatch(node -> serves(view, node))) {
             List<String> problems = SharedBalancers.problems(view, balancerArn);
-return state.code(LoadBalancerStateEnum.ACTIVE).reason(problems.isEmpty() ? null : String.join(". ", problems)).build();
+            return state.code(LoadBalancerStateEnum.ACTIVE)
+                    .reason(problems.isEmpty() ? null : String.join(". ", problems))
+                    .build();
         }
         for (Node node : nodes) {
             NodeStatus status = view.get(STATUS, node.id());

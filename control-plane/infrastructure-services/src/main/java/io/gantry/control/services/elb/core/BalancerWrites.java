@@ -20,13 +20,18 @@ final class BalancerWrites {
 
     static Reply put(Tx tx, Resource<BalancerRow> row) {
         LoadBalancer balancer = row.model().balancer();
-        boolean shared = row.version() == 0 && SharedBalancers.isEligible(row) && !SharedBalancers.pool(tx).addresses().isEmpty();
-if (shared && BalancerAddresses.ranges(tx).isEmpty()) {
-BalancerAddresses.place(tx, row.id(), "");
-if (balancer.dnsName() == null) {
-balancer = balancer.toBuilder().dnsName(BalancerNames.of(balancer.loadBalancerName(), row.id(), BalancerNames.DEFAULT_DOMAIN)).build();
-}
-} else if (row.version() == 0) { Rejected exceeded = BalancerAddresses.validateShare(tx, row.id());
+        boolean shared = row.version() == 0
+                && SharedBalancers.isEligible(row)
+                && !SharedBalancers.pool(tx).addresses().isEmpty();
+        if (shared && BalancerAddresses.ranges(tx).isEmpty()) {
+            BalancerAddresses.place(tx, row.id(), "");
+            if (balancer.dnsName() == null) {
+                balancer = balancer.toBuilder()
+                        .dnsName(BalancerNames.of(balancer.loadBalancerName(), row.id(), BalancerNames.DEFAULT_DOMAIN))
+                        .build();
+            }
+        } else if (row.version() == 0) {
+            Rejected exceeded = BalancerAddresses.validateShare(tx, row.id());
             if (exceeded != null) {
                 return exceeded;
             }
@@ -48,10 +53,10 @@ balancer = balancer.toBuilder().dnsName(BalancerNames.of(balancer.loadBalancerNa
         Reply reply =
                 tx.apply(new Ec2Change(Ec2Change.revisionOf(tx), List.of(new Command.Atomic.Step(put)), List.of()));
         if (shared) {
-// At once, so that its first listener is validated.
-SharedBalancers.put(tx, new SharedBalancers.Put(row.id(), List.of(), List.of(), List.of()));
-}
-return reply instanceof Reply.Rejection
+            // At once, so that its first listener is validated.
+            SharedBalancers.put(tx, new SharedBalancers.Put(row.id(), List.of(), List.of(), List.of()));
+        }
+        return reply instanceof Reply.Rejection
                 ? reply
                 : new ResourceCommands.Stored(Check.present(ElbState.BALANCERS.find(tx, row.id()), row.id()));
     }

@@ -1,7 +1,6 @@
 package io.gantry.control.services.elb.core;
 
 import io.gantry.common.model.IpRange;
-
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FairShare;
@@ -33,15 +32,17 @@ public record Placement(String balancerArn, AccountRegion region, String address
         }
     }
 
-    public boolean hasAddress() { return !address.isEmpty(); }
+    public boolean hasAddress() {
+        return !address.isEmpty();
+    }
 
-/** Whether a worker's {@code balancer-range} has its address. */
-public boolean isIn(@Nullable String range) {
-IpRange block = range == null ? null : IpRange.ipv4Block(range);
-return block != null && hasAddress() && block.contains(IpRange.ipv4(address));
-}
+    /** Whether a worker's {@code balancer-range} has its address. */
+    public boolean isIn(@Nullable String range) {
+        IpRange block = range == null ? null : IpRange.ipv4Block(range);
+        return block != null && hasAddress() && block.contains(IpRange.ipv4(address));
+    }
 
-public @Nullable Node nodeOn(WorkerId worker) {
+    public @Nullable Node nodeOn(WorkerId worker) {
         return nodes.stream()
                 .filter(node -> node.worker().equals(worker))
                 .findFirst()

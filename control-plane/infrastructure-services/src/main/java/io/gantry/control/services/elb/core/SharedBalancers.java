@@ -1,27 +1,27 @@
 package io.gantry.control.services.elb.core;
 
-import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsConfig;
-import java.util.List;
-import io.gantry.control.kernel.resource.Managed;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Schema;
-import io.gantry.common.traffic.SharedPort;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import io.gantry.control.kernel.state.Tx;
-import io.gantry.control.kernel.state.View;
-
-import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.SharedPort;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
+
 /** Stores which balancers are served on the addresses of workers' machines, and the names and ports that they own. */
 public final class SharedBalancers {
     public static final int LEVEL = 4;
@@ -34,7 +34,14 @@ public final class SharedBalancers {
      * @param addresses those that its names resolve to, as {@link BalancerAddress}es
      * @param withdrawnAtMillis when an address last left them
      */
-    public record Row(String balancerArn, String account, List<String> names, List<String> rejections, List<SharedPort> ports, List<String> addresses, long withdrawnAtMillis) {}
+    public record Row(
+            String balancerArn,
+            String account,
+            List<String> names,
+            List<String> rejections,
+            List<SharedPort> ports,
+            List<String> addresses,
+            long withdrawnAtMillis) {}
 
     /**
      * What the workers offer.
@@ -49,14 +56,17 @@ public final class SharedBalancers {
     public record SetPool(Pool pool) implements Command {}
 
     /** Stores the {@link Row} of a balancer, with those ports of its listeners that it has or that are free. */
-    public record Put(String balancerArn, List<String> names, List<String> rejections, List<String> addresses) implements Command {}
+    public record Put(String balancerArn, List<String> names, List<String> rejections, List<String> addresses)
+            implements Command {}
 
     public record Remove(String balancerArn) implements Command {}
 
-    public static final Table<String, Row> TABLE = Table.of("elb.sharedBalancers", Row.class, Row::balancerArn, Table.Scope.INSTALLATION);
+    public static final Table<String, Row> TABLE =
+            Table.of("elb.sharedBalancers", Row.class, Row::balancerArn, Table.Scope.INSTALLATION);
 
     private static final String POOL_ID = "pool";
-    public static final Table<String, Pool> POOL = Table.of("elb.sharedAddresses", Pool.class, _ -> POOL_ID, Table.Scope.INSTALLATION);
+    public static final Table<String, Pool> POOL =
+            Table.of("elb.sharedAddresses", Pool.class, _ -> POOL_ID, Table.Scope.INSTALLATION);
 
     private SharedBalancers() {}
 
@@ -88,8 +98,19 @@ public final class SharedBalancers {
             return ElbState.BALANCERS.notFound(arn);
         }
         Row old = tx.get(TABLE, arn);
-        long withdrawnAt = old == null ? 0 : put.addresses().containsAll(old.addresses()) ? old.withdrawnAtMillis() : tx.nowMillis();
-        tx.put(TABLE, new Row(arn, Check.present(tx.realm(), "realm").account(), put.names(), put.rejections(), ports(tx, arn), put.addresses(), withdrawnAt));
+        long withdrawnAt = old == null
+                ? 0
+                : put.addresses().containsAll(old.addresses()) ? old.withdrawnAtMillis() : tx.nowMillis();
+        tx.put(
+                TABLE,
+                new Row(
+                        arn,
+                        Check.present(tx.realm(), "realm").account(),
+                        put.names(),
+                        put.rejections(),
+                        ports(tx, arn),
+                        put.addresses(),
+                        withdrawnAt));
         return Reply.DONE;
     }
 
@@ -103,7 +124,10 @@ public final class SharedBalancers {
 
     /** The ports of a balancer's listeners that it has, or can get. */
     public static List<SharedPort> ports(View view, String balancerArn) {
-        return listeners(view, balancerArn).filter(each -> conflict(view, each) == null).map(SharedBalancers::port).toList();
+        return listeners(view, balancerArn)
+                .filter(each -> conflict(view, each) == null)
+                .map(SharedBalancers::port)
+                .toList();
     }
 
     private static Stream<Listener> listeners(View view, String balancerArn) {
@@ -118,9 +142,12 @@ public final class SharedBalancers {
     static @Nullable Rejected validate(View view, Listener listener) {
         var balancer = ElbState.BALANCERS.find(view, listener.loadBalancerArn());
         var old = ElbState.LISTENERS.find(view, listener.listenerArn());
-        String conflict = balancer == null || !isEligible(balancer) || view.get(TABLE, balancer.id()) == null
-                || (old != null && port(old.model().listener()).equals(port(listener)))
-                ? null : conflict(view, listener);
+        String conflict = balancer == null
+                        || !isEligible(balancer)
+                        || view.get(TABLE, balancer.id()) == null
+                        || (old != null && port(old.model().listener()).equals(port(listener)))
+                ? null
+                : conflict(view, listener);
         return conflict == null ? null : new Rejected("InvalidConfigurationRequest", conflict);
     }
 
@@ -131,15 +158,18 @@ public final class SharedBalancers {
         if (own != null && own.ports().contains(port)) {
             return null;
         } else if (isReserved(port.number())) {
-            return "Port %d of the workers' balancer-addresses is reserved for SSH and Gantry itself. Choose another port".formatted(port.number());
+            return "Port %d of the workers' balancer-addresses is reserved for SSH and Gantry itself. Choose another port"
+                    .formatted(port.number());
         }
         String account = Check.present(view.realm(), "realm").account();
-        return view.get(TABLE).values()
+        return view.get(TABLE)
+                .values()
                 .filter(other -> !other.balancerArn().equals(listener.loadBalancerArn()))
                 .filter(other -> other.ports().stream().anyMatch(port::conflictsWith))
                 .findFirst()
-                .map(other -> "Port %d of the workers' balancer-addresses is used by %s. Only HTTP, HTTPS and TLS listeners can share a port"
-                        .formatted(port.number(), describe(other.balancerArn(), other.account(), account)))
+                .map(other ->
+                        "Port %d of the workers' balancer-addresses is used by %s. Only HTTP, HTTPS and TLS listeners can share a port"
+                                .formatted(port.number(), describe(other.balancerArn(), other.account(), account)))
                 .orElse(null);
     }
 
@@ -156,19 +186,30 @@ public final class SharedBalancers {
     /** What a balancer claims on the workers' addresses, and does not get. */
     static List<String> problems(View view, String balancerArn) {
         Row row = view.get(TABLE, balancerArn);
-        return row == null ? List.of() : Stream.concat(
-                listeners(view, balancerArn).flatMap(each -> Stream.ofNullable(conflict(view, each))), row.rejections().stream()).toList();
+        return row == null
+                ? List.of()
+                : Stream.concat(
+                                listeners(view, balancerArn).flatMap(each -> Stream.ofNullable(conflict(view, each))),
+                                row.rejections().stream())
+                        .toList();
     }
 
-    /** How name servers check each address that a name resolves to. A port with names is checked without reaching a target. */
+    /**
+     * How name servers check each address that a name resolves to. A port with names is checked without reaching a
+     * target.
+     */
     public static List<DnsConfig.Check> checks(View view) {
         var checks = new TreeMap<String, DnsConfig.Check>();
         for (boolean named : List.of(true, false)) {
-            view.get(TABLE).forEach((_, row) -> row.ports().stream()
-                    .filter(port -> port.usesTcp() && port.carriesNames() == named)
-                    .limit(1)
-                    .forEach(port -> row.addresses().stream().map(BalancerAddress::parse)
-                            .forEach(each -> checks.putIfAbsent(each.published(), new DnsConfig.Check(each.published(), each.local(), port.number())))));
+            view.get(TABLE)
+                    .forEach((_, row) -> row.ports().stream()
+                            .filter(port -> port.usesTcp() && port.carriesNames() == named)
+                            .limit(1)
+                            .forEach(port -> row.addresses().stream()
+                                    .map(BalancerAddress::parse)
+                                    .forEach(each -> checks.putIfAbsent(
+                                            each.published(),
+                                            new DnsConfig.Check(each.published(), each.local(), port.number())))));
         }
         return List.copyOf(checks.values());
     }

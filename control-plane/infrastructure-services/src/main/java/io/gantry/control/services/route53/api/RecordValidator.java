@@ -1,13 +1,12 @@
 package io.gantry.control.services.route53.api;
 
-import io.gantry.control.services.elb.core.BalancerNames;
-
 import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
 
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet.Routing;
 import io.gantry.common.dns.ZoneFileSyntax;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.route53.core.ChangeRecords;
 import io.gantry.control.services.route53.core.RecordRow;
 import io.gantry.control.services.route53.core.ZoneRenderer;

@@ -1,13 +1,13 @@
 package io.gantry.control.services.route53.core;
 
+import io.gantry.common.dns.DnsNames;
+import io.gantry.control.kernel.state.State;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import io.gantry.common.dns.DnsNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.gantry.control.kernel.state.State;
 import java.util.TreeSet;
 
 /** The alias and CNAME records of one account's public zones. */
@@ -25,7 +25,8 @@ public final class PublicAliases {
         RecordRow.Alias alias = row.alias();
         if (row.type().equals("CNAME") || (alias != null && Set.of("A", "AAAA").contains(row.type()))) {
             String target = alias == null ? row.values().getFirst() : alias.dnsName();
-            byTarget.computeIfAbsent(ZoneRenderer.target(target), _ -> new ArrayList<>()).add(DnsNames.normalize(row.name()).replaceFirst("^\\\\052\\.", "*."));
+            byTarget.computeIfAbsent(ZoneRenderer.target(target), _ -> new ArrayList<>())
+                    .add(DnsNames.normalize(row.name()).replaceFirst("^\\\\052\\.", "*."));
         }
     }
 
@@ -34,7 +35,9 @@ public final class PublicAliases {
         var found = new TreeSet<String>();
         var pending = new ArrayDeque<>(List.of(DnsNames.normalize(name)));
         while (!pending.isEmpty()) {
-            byTarget.getOrDefault(pending.remove(), List.of()).stream().filter(found::add).forEach(pending::add);
+            byTarget.getOrDefault(pending.remove(), List.of()).stream()
+                    .filter(found::add)
+                    .forEach(pending::add);
         }
         return found;
     }

@@ -1,43 +1,44 @@
 package io.gantry.control.services.ecs.controller;
 
-import java.util.ArrayList;
-import io.gantry.common.traffic.BalancerAddress;
-import io.gantry.common.traffic.BalancerNode;
-import io.gantry.control.services.elb.core.BalancerNodes;
-import io.gantry.control.services.acm.CertificateKeys;
-import java.time.Duration;
-import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ecs.EcsClient;
-import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
-import io.gantry.control.services.ecs.core.state.FargatePool;
-import java.util.HashMap;
-import io.gantry.control.services.ecs.core.command.InstanceCommand;
-import java.util.List;
-import io.gantry.control.live.LiveStore;
-import java.util.Map;
-import io.gantry.control.services.ecs.agent.NetworkRenderer;
-import java.util.Objects;
-import software.amazon.awssdk.services.route53.Route53Client;
-import io.gantry.common.traffic.SharedPort;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.gantry.control.TestNode;
-import io.gantry.common.model.VpcNetwork;
-import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.agent.WorkerStates;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.BalancerAddress;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.SharedPort;
+import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.live.LiveStore;
+import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ecs.agent.NetworkRenderer;
+import io.gantry.control.services.ecs.agent.WorkerStates;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.Placement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.Subnet;
+import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.Attribute;
 import software.amazon.awssdk.services.ecs.model.Resource;
-import software.amazon.awssdk.services.ec2.model.Subnet;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
+
 /** Balancers on the addresses of workers that only register. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class SharedBalancersTest {
@@ -50,15 +51,30 @@ final class SharedBalancersTest {
 
     private WorkerId worker(String addresses, String... more) {
         ecs.createCluster(r -> r.clusterName("default"));
-        var attributes = new HashMap<>(BalancerAddress.attributes(Stream.of(addresses.split(",", -1)).filter(each -> !each.isEmpty()).map(BalancerAddress::parse).toList()));
+        var attributes = new HashMap<>(BalancerAddress.attributes(Stream.of(addresses.split(",", -1))
+                .filter(each -> !each.isEmpty())
+                .map(BalancerAddress::parse)
+                .toList()));
         attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, "10.9.0." + ++counter + ":8703");
         for (int i = 0; i < more.length; i += 2) {
             attributes.put(more[i], more[i + 1]);
         }
         String arn = ecs.registerContainerInstance(r -> r.cluster("default")
-                .totalResources(Stream.of("CPU", "MEMORY").map(name -> Resource.builder().name(name).type("INTEGER").integerValue(1024).build()).toList())
-                .attributes(attributes.entrySet().stream().map(each -> Attribute.builder().name(each.getKey()).value(each.getValue()).build()).toList()))
-                .containerInstance().containerInstanceArn();
+                        .totalResources(Stream.of("CPU", "MEMORY")
+                                .map(name -> Resource.builder()
+                                        .name(name)
+                                        .type("INTEGER")
+                                        .integerValue(1024)
+                                        .build())
+                                .toList())
+                        .attributes(attributes.entrySet().stream()
+                                .map(each -> Attribute.builder()
+                                        .name(each.getKey())
+                                        .value(each.getValue())
+                                        .build())
+                                .toList()))
+                .containerInstance()
+                .containerInstanceArn();
         WorkerId id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
         node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         workers.add(id);
@@ -69,17 +85,27 @@ final class SharedBalancersTest {
     /** Advances the time, with heartbeats and with reports that every new balancer node serves. */
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            node.log.ecs().workers().forEach((id, worker) -> node.context.live().heartbeats(Map.of(id, new LiveStore.Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
+            node.log
+                    .ecs()
+                    .workers()
+                    .forEach((id, worker) -> node.context
+                            .live()
+                            .heartbeats(Map.of(
+                                    id, new LiveStore.Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
             node.time.advance(Duration.ofMillis(500));
-            BalancerNodes.placements(node.log.state()).forEach(placement -> placement.nodes().stream()
-                .filter(each -> node.log.state().in(placement.region()).get(BalancerNodes.STATUS, each.id()) == null)
-                .forEach(each -> report(placement, each, null)));
+            BalancerNodes.placements(node.log.state())
+                    .forEach(placement -> placement.nodes().stream()
+                            .filter(each ->
+                                    node.log.state().in(placement.region()).get(BalancerNodes.STATUS, each.id())
+                                            == null)
+                            .forEach(each -> report(placement, each, null)));
             node.time.advance(Duration.ofMillis(500));
         }
     }
 
     private void report(Placement placement, Placement.Node from, String error) {
-        node.submit(new Command.Within(placement.region(), new BalancerNodes.ReportNode(from.id(), error, List.of(), List.of())));
+        node.submit(new Command.Within(
+                placement.region(), new BalancerNodes.ReportNode(from.id(), error, List.of(), List.of())));
     }
 
     private static String account(LoadBalancer balancer) {
@@ -91,8 +117,19 @@ final class SharedBalancersTest {
     }
 
     private LoadBalancer create(String account, String type, String scheme, String addressType) {
-        List<String> subnets = node.client(Ec2Client.builder(), "us-east-1", account).describeSubnets().subnets().stream().map(Subnet::subnetId).limit(2).toList();
-        return elb(account).createLoadBalancer(r -> r.name("b" + ++counter).type(type).scheme(scheme).ipAddressType(addressType).subnets(subnets)).loadBalancers().getFirst();
+        List<String> subnets =
+                node.client(Ec2Client.builder(), "us-east-1", account).describeSubnets().subnets().stream()
+                        .map(Subnet::subnetId)
+                        .limit(2)
+                        .toList();
+        return elb(account)
+                .createLoadBalancer(r -> r.name("b" + ++counter)
+                        .type(type)
+                        .scheme(scheme)
+                        .ipAddressType(addressType)
+                        .subnets(subnets))
+                .loadBalancers()
+                .getFirst();
     }
 
     private LoadBalancer create(String type) {
@@ -101,17 +138,37 @@ final class SharedBalancersTest {
 
     private String listen(LoadBalancer balancer, String protocol, int port) {
         var elb = elb(account(balancer));
-        String group = elb.createTargetGroup(r -> r.name("g" + ++counter).vpcId(balancer.vpcId()).targetType("ip").protocol(protocol).port(80)).targetGroups().getFirst().targetGroupArn();
-        return elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn()).protocol(protocol).port(port).defaultActions(a -> a.type("forward").targetGroupArn(group))).listeners().getFirst().listenerArn();
+        String group = elb.createTargetGroup(r -> r.name("g" + ++counter)
+                        .vpcId(balancer.vpcId())
+                        .targetType("ip")
+                        .protocol(protocol)
+                        .port(80))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
+        return elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn())
+                        .protocol(protocol)
+                        .port(port)
+                        .defaultActions(a -> a.type("forward").targetGroupArn(group)))
+                .listeners()
+                .getFirst()
+                .listenerArn();
     }
 
     private void tag(LoadBalancer balancer, String names) {
-        elb(account(balancer)).addTags(r -> r.resourceArns(balancer.loadBalancerArn()).tags(t -> t.key("gantry:hostnames").value(names)));
+        elb(account(balancer))
+                .addTags(r -> r.resourceArns(balancer.loadBalancerArn())
+                        .tags(t -> t.key("gantry:hostnames").value(names)));
         pass(1);
     }
 
     private String reason(LoadBalancer balancer) {
-        return elb(account(balancer)).describeLoadBalancers(r -> r.loadBalancerArns(balancer.loadBalancerArn())).loadBalancers().getFirst().state().reason();
+        return elb(account(balancer))
+                .describeLoadBalancers(r -> r.loadBalancerArns(balancer.loadBalancerArn()))
+                .loadBalancers()
+                .getFirst()
+                .state()
+                .reason();
     }
 
     private Placement placement(LoadBalancer balancer) {
@@ -119,11 +176,19 @@ final class SharedBalancersTest {
     }
 
     private GantryNetworkMessage sentTo(WorkerId worker) {
-        return new NetworkRenderer(new CertificateKeys(node.context.keyring())).render(node.log.state(), WorkerStates.of(node.log.state(), worker), node.log.ecs().workers().get(worker)).message();
+        return new NetworkRenderer(new CertificateKeys(node.context.keyring()))
+                .render(
+                        node.log.state(),
+                        WorkerStates.of(node.log.state(), worker),
+                        node.log.ecs().workers().get(worker))
+                .message();
     }
 
     private BalancerNode sentTo(WorkerId worker, LoadBalancer balancer) {
-        return sentTo(worker).balancers().stream().filter(each -> each.config().arn().equals(balancer.loadBalancerArn())).findFirst().orElse(null);
+        return sentTo(worker).balancers().stream()
+                .filter(each -> each.config().arn().equals(balancer.loadBalancerArn()))
+                .findFirst()
+                .orElse(null);
     }
 
     private List<String> names(LoadBalancer balancer) {
@@ -133,8 +198,11 @@ final class SharedBalancersTest {
     /** What the first worker's name server has. */
     private List<String> resolve(String name, String type) {
         DnsConfig dns = sentTo(workers.getFirst()).dns();
-        return dns.select(dns.published()).stream().flatMap(zone -> zone.records().stream())
-                .filter(set -> set.name().equals(name + '.') && set.type().equals(type)).flatMap(set -> set.values().stream()).toList();
+        return dns.select(dns.published()).stream()
+                .flatMap(zone -> zone.records().stream())
+                .filter(set -> set.name().equals(name + '.') && set.type().equals(type))
+                .flatMap(set -> set.values().stream())
+                .toList();
     }
 
     private void threeWorkers() {
@@ -151,25 +219,43 @@ final class SharedBalancersTest {
         LoadBalancer internal = create(TestNode.ACCOUNT, "application", "internal", "ipv4");
         listen(shop, "HTTP", 80);
         var route53 = node.client(Route53Client.builder());
-        String zone = route53.createHostedZone(r -> r.name("shop.test").callerReference("one")).hostedZone().id();
-        for (ResourceRecordSet set : List.of(alias("shop.test", "A", shop), alias("shop.test", "AAAA", shop), alias("*.cdn.shop.test", "A", shop),
-                cname("www.shop.test", "shop.test"), cname("plain.shop.test", plain.dnsName()))) {
-            route53.changeResourceRecordSets(r -> r.hostedZoneId(zone).changeBatch(b -> b.changes(c -> c.action("CREATE").resourceRecordSet(set))));
+        String zone = route53.createHostedZone(r -> r.name("shop.test").callerReference("one"))
+                .hostedZone()
+                .id();
+        for (ResourceRecordSet set : List.of(
+                alias("shop.test", "A", shop),
+                alias("shop.test", "AAAA", shop),
+                alias("*.cdn.shop.test", "A", shop),
+                cname("www.shop.test", "shop.test"),
+                cname("plain.shop.test", plain.dnsName()))) {
+            route53.changeResourceRecordSets(r -> r.hostedZoneId(zone)
+                    .changeBatch(b -> b.changes(c -> c.action("CREATE").resourceRecordSet(set))));
         }
         tag(shop, "Elsewhere.test.  .wild.test not/a/name");
         pass(1);
 
         assertThat(shop.dnsName()).endsWith(".elb.gantry.internal").isNotEqualTo(plain.dnsName());
-        assertThat(placement(shop).nodes()).extracting(Placement.Node::worker).containsExactlyInAnyOrderElementsOf(workers);
+        assertThat(placement(shop).nodes())
+                .extracting(Placement.Node::worker)
+                .containsExactlyInAnyOrderElementsOf(workers);
         assertThat(placement(internal).nodes()).isEmpty();
-        assertThat(names(shop)).containsExactlyInAnyOrder(shop.dnsName(), "shop.test", "www.shop.test", "*.cdn.shop.test", "elsewhere.test", "*.wild.test");
+        assertThat(names(shop))
+                .containsExactlyInAnyOrder(
+                        shop.dnsName(),
+                        "shop.test",
+                        "www.shop.test",
+                        "*.cdn.shop.test",
+                        "elsewhere.test",
+                        "*.wild.test");
         assertThat(reason(shop)).contains("'not/a/name' is not a host name");
         assertThat(resolve("shop.test", "A")).containsExactly("192.0.2.1", "192.0.2.2", "192.0.2.3");
         assertThat(resolve("shop.test", "AAAA")).containsExactly("2001:db8::1");
         assertThat(resolve("plain.shop.test", "A")).hasSize(3);
         assertThat(resolve("plain.shop.test", "AAAA")).isEmpty();
         assertThat(resolve("gantry-ns3.shop.test", "A")).containsExactly("192.0.2.1", "192.0.2.2");
-        assertThat(sentTo(workers.getFirst()).dns().checks()).hasSize(4).contains(new DnsConfig.Check("192.0.2.1", "10.0.0.1", 80));
+        assertThat(sentTo(workers.getFirst()).dns().checks())
+                .hasSize(4)
+                .contains(new DnsConfig.Check("192.0.2.1", "10.0.0.1", 80));
 
         report(placement(shop), placement(shop).nodeOn(workers.getLast()), "port in use");
         pass(1);
@@ -177,11 +263,22 @@ final class SharedBalancersTest {
     }
 
     private static ResourceRecordSet alias(String name, String type, LoadBalancer balancer) {
-        return ResourceRecordSet.builder().name(name).type(type).aliasTarget(a -> a.dnsName("dualstack." + balancer.dnsName()).hostedZoneId(balancer.canonicalHostedZoneId()).evaluateTargetHealth(false)).build();
+        return ResourceRecordSet.builder()
+                .name(name)
+                .type(type)
+                .aliasTarget(a -> a.dnsName("dualstack." + balancer.dnsName())
+                        .hostedZoneId(balancer.canonicalHostedZoneId())
+                        .evaluateTargetHealth(false))
+                .build();
     }
 
     private static ResourceRecordSet cname(String name, String target) {
-        return ResourceRecordSet.builder().name(name).type("CNAME").ttl(60L).resourceRecords(v -> v.value(target)).build();
+        return ResourceRecordSet.builder()
+                .name(name)
+                .type("CNAME")
+                .ttl(60L)
+                .resourceRecords(v -> v.value(target))
+                .build();
     }
 
     @Test
@@ -202,7 +299,9 @@ final class SharedBalancersTest {
         elb(TestNode.ACCOUNT).deleteListener(r -> r.listenerArn(listener));
         listen(second, "TCP", 5432);
         pass(1);
-        assertThat(sentTo(workers.getFirst(), second).shared().ports()).extracting(SharedPort::number).containsExactlyInAnyOrder(80, 5432);
+        assertThat(sentTo(workers.getFirst(), second).shared().ports())
+                .extracting(SharedPort::number)
+                .containsExactlyInAnyOrder(80, 5432);
     }
 
     @Test
@@ -216,7 +315,9 @@ final class SharedBalancersTest {
         tag(foreign, "www.shop.test .shop.test a.b.cdn.test own.test " + shop.dnsName());
 
         assertThat(names(foreign)).containsExactly(foreign.dnsName(), "own.test");
-        assertThat(reason(foreign)).contains("The name www.shop.test belongs to a load balancer of account " + TestNode.ACCOUNT).doesNotContain(shop.loadBalancerArn());
+        assertThat(reason(foreign))
+                .contains("The name www.shop.test belongs to a load balancer of account " + TestNode.ACCOUNT)
+                .doesNotContain(shop.loadBalancerArn());
         assertThatThrownBy(() -> listen(foreign, "HTTP", 443)).hasMessageContaining("account " + TestNode.ACCOUNT);
         elb(TestNode.ACCOUNT).deleteLoadBalancer(r -> r.loadBalancerArn(shop.loadBalancerArn()));
         pass(1);
@@ -258,7 +359,14 @@ final class SharedBalancersTest {
             assertThat(sentTo(lan, each).shared()).isNull();
             assertThat(sentTo(edge, each).address()).isEmpty();
         }
-        assertThat(balancers).flatMap(each -> sentTo(edge, each).shared().ports()).hasSize(1);
-        assertThat(balancers).map(this::reason).filteredOn(Objects::nonNull).singleElement().asString().contains("Port 5432");
+        assertThat(balancers)
+                .flatMap(each -> sentTo(edge, each).shared().ports())
+                .hasSize(1);
+        assertThat(balancers)
+                .map(this::reason)
+                .filteredOn(Objects::nonNull)
+                .singleElement()
+                .asString()
+                .contains("Port 5432");
     }
 }

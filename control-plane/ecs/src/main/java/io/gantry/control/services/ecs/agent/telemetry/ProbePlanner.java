@@ -125,7 +125,8 @@ public final class ProbePlanner {
         for (Placement.Node balancerNode : placement.nodes()) {
             Worker worker = ClusterState.of(root).workers().get(balancerNode.worker());
             Endpoint host = worker == null ? null : Endpoint.of(worker);
-            if (host != null && placement.isIn(host.worker().attributes().get(BalancerNode.RANGE_ATTRIBUTE))) { listeners(root, placement, host.address()).forEach(probe -> add(host, probe));
+            if (host != null && placement.isIn(host.worker().attributes().get(BalancerNode.RANGE_ATTRIBUTE))) {
+                listeners(root, placement, host.address()).forEach(probe -> add(host, probe));
             }
         }
     }
