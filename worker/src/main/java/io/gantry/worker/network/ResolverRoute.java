@@ -16,8 +16,9 @@ final class ResolverRoute {
 
     private ResolverRoute() {}
 
+    /** A data plane that serves IPv6 addresses has only sockets of that family, also for IPv4. */
     static boolean isListening(Shell router) throws IOException {
-        return router.succeeds("", "grep", "-q", ":%04X ".formatted(PORT), "/proc/net/udp");
+        return router.succeeds("", "grep", "-q", ":%04X ".formatted(PORT), "/proc/net/udp", "/proc/net/udp6");
     }
 
     static void remove(Shell router) throws IOException {
