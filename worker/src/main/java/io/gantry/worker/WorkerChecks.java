@@ -4,10 +4,12 @@ import io.gantry.common.doctor.Finding;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.LocalTask;
+import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.docker.ContainerEngineChecks;
 import io.gantry.worker.doctor.CheckRounds;
 import io.gantry.worker.doctor.HostChecks;
 import io.gantry.worker.doctor.HostChecks.ContainerEngineUse;
+import io.gantry.worker.doctor.ListenerChecks;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.session.KnownNodes;
 import java.net.URI;
@@ -40,7 +42,7 @@ public final class WorkerChecks implements AutoCloseable {
         ContainerEngineUse engine = agentId == null ? ContainerEngineUse.NONE : ContainerEngineUse.REQUIRED;
         Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
         var parts = new CheckRounds.Parts(
-                () -> cheapFindings(checks.get(), networks),
+                () -> cheapFindings(checks.get(), listeners(config), networks),
                 () -> checks.get().costly(),
                 () -> checks.get().apiProbes(),
                 () -> namespaces(logic, networks, agentId),
@@ -49,8 +51,10 @@ public final class WorkerChecks implements AutoCloseable {
         logic.sendPlansTo(rounds::accept);
     }
 
-    private static List<Finding> cheapFindings(HostChecks checks, @Nullable VpcNetworks networks) {
-        return Stream.concat(checks.cheap().stream(), networks == null ? Stream.empty() : networks.findings().stream())
+    private static List<Finding> cheapFindings(
+            HostChecks checks, ListenerChecks listeners, @Nullable VpcNetworks networks) {
+        return Stream.of(checks.cheap(), listeners.run(), networks == null ? List.<Finding>of() : networks.findings())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -64,6 +68,11 @@ public final class WorkerChecks implements AutoCloseable {
                     case PROCESS -> ContainerEngineUse.NONE;
                 },
                 WorkerAgent.knownNodes(config).current());
+    }
+
+    /** The checks of the addresses on which a worker with these settings serves clients. */
+    public static ListenerChecks listeners(WorkerConfig config) {
+        return new ListenerChecks(config.network(), new DataPlaneProcess(config.dataDirectory()));
     }
 
     private static HostChecks checks(WorkerConfig config, ContainerEngineUse engine, List<URI> nodes) {

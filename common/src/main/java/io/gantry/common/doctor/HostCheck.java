@@ -16,6 +16,8 @@ public enum HostCheck {
     NODES,
     /** Whether other machines reach a node's ports. */
     PORTS,
+    /** Whether a worker can listen on the addresses of its machine. */
+    LISTENERS,
     BALANCER,
     TUNNEL,
     VRRP,

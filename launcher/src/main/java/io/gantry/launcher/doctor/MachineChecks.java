@@ -22,6 +22,7 @@ import io.gantry.worker.WorkerChecks;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.doctor.DiskChecks;
 import io.gantry.worker.doctor.HostChecks;
+import io.gantry.worker.doctor.ListenerChecks;
 import io.gantry.worker.network.NetworkSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -88,6 +89,7 @@ final class MachineChecks {
             add(DiskChecks.space(List.of(data)), HostCheck.DISK);
         } else {
             checkHost(WorkerChecks.of(NodeSettings.readWorker(layout.config(workers.getFirst()))));
+            workers.forEach(worker -> checkListeners(NodeSettings.readWorker(layout.config(worker))));
         }
         add(DiskChecks.fsync(data, DiskChecks.MAX_NODE_FSYNC), HostCheck.FSYNC);
         askNodes(() -> NodeDiagnosis.ask(session.api(), "findings", null), "run \"gantry up\"");
@@ -118,6 +120,7 @@ final class MachineChecks {
         subjects.add("a worker of the cluster " + config.cluster());
         HostChecks host = WorkerChecks.of(config);
         checkHost(host);
+        checkListeners(config);
         TcpProbes.missed(host.apiProbes(), TcpProbes::connects)
                 .forEach(probe -> findings.add(HostCheck.unreachable(probe)));
         ranHere.add(HostCheck.NODES.id());
@@ -132,6 +135,13 @@ final class MachineChecks {
                     return answer;
                 },
                 "start the nodes, or correct the worker's endpoints, ca-file and key");
+    }
+
+    private void checkListeners(WorkerConfig config) {
+        ListenerChecks listeners = WorkerChecks.listeners(config);
+        if (listeners.applies()) {
+            add(listeners.run(), HostCheck.LISTENERS);
+        }
     }
 
     private void checkHost(HostChecks host) {

@@ -2,6 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.patch.KeyedList;
+import io.gantry.common.traffic.SharedPort;
 import io.gantry.worker.network.WiredBalancerNode;
 import java.io.File;
 import java.io.IOException;
@@ -169,6 +170,18 @@ public final class DataPlaneProcess {
                         "-XX:+UnlockDiagnosticVMOptions",
                         "-XX:ArchiveRelocationMode=0"))
                 .orElse(List.of());
+    }
+
+    /** The ports of the listeners that the worker wants on the machine's addresses. */
+    public List<SharedPort> sharedPorts() throws IOException {
+        return Stream.ofNullable((files.isCurrent() ? files : files.other())
+                        .desiredFile()
+                        .read())
+                .flatMap(state -> state.nodes().stream())
+                .flatMap(wired -> Stream.ofNullable(wired.node().shared()))
+                .flatMap(shared -> shared.ports().stream())
+                .distinct()
+                .toList();
     }
 
     /** Writes a desired state that has only these balancer nodes, and the addresses that they may share. */

@@ -1,12 +1,11 @@
 package io.gantry.worker.dataplane;
 
+import io.gantry.worker.linux.SocketTable;
+import io.gantry.worker.linux.SocketTable.Row;
 import io.gantry.worker.network.Shell;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -18,17 +17,6 @@ final class OpenConnections {
     private static final List<String> TABLES = Stream.of("/proc/net/tcp", "/proc/net/tcp6")
             .filter(table -> Files.exists(Path.of(table)))
             .toList();
-    private static final String LISTEN = "0A";
-
-    private record Row(int port, boolean listens, String link) {
-        static Row parse(String line) {
-            String[] fields = line.strip().split(" +", -1);
-            return new Row(
-                    Integer.parseInt(fields[1].substring(fields[1].indexOf(':') + 1), 16),
-                    fields[3].equals(LISTEN),
-                    "socket:[" + fields[9] + ']');
-        }
-    }
 
     private OpenConnections() {}
 
@@ -38,7 +26,7 @@ final class OpenConnections {
      * @param released the ports in the host that it has stopped listening on
      */
     static boolean exist(long pid, List<Path> namespaces, IntPredicate released) throws IOException {
-        Set<String> sockets = descriptors(pid);
+        Set<String> sockets = SocketTable.descriptors(pid);
         for (String table : TABLES) {
             if (hasClient(Files.readString(Path.of(table)), sockets, released)) {
                 return true;
@@ -62,19 +50,5 @@ final class OpenConnections {
         Set<Integer> ports = own.stream().filter(Row::listens).map(Row::port).collect(Collectors.toSet());
         return own.stream()
                 .anyMatch(row -> !row.listens() && (ports.contains(row.port()) || released.test(row.port())));
-    }
-
-    private static Set<String> descriptors(long pid) throws IOException {
-        var targets = new HashSet<String>();
-        try (DirectoryStream<Path> links = Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
-            for (Path link : links) {
-                try {
-                    targets.add(Files.readSymbolicLink(link).toString());
-                } catch (NoSuchFileException closed) {
-                    // It is no connection any more.
-                }
-            }
-        }
-        return targets;
     }
 }

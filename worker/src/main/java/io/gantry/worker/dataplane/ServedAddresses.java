@@ -1,5 +1,6 @@
 package io.gantry.worker.dataplane;
 
+import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.SharedPort;
 import io.gantry.worker.balancer.BalancerServer;
@@ -7,6 +8,7 @@ import io.gantry.worker.balancer.BalancerServer.BoundPort;
 import io.gantry.worker.balancer.SharedPortServer;
 import io.gantry.worker.balancer.SharedPortServer.Endpoint;
 import io.gantry.worker.balancer.core.SharedRoutes;
+import io.gantry.worker.dataplane.PortHolders.Port;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.WiredBalancerNode;
 import java.io.IOException;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServedAddresses implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedAddresses.class);
+    private static final SharedPort CHALLENGES = new SharedPort(SharedPortServer.CHALLENGE_PORT, Protocol.HTTP);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration RENEWAL = Duration.ofSeconds(10);
 
@@ -60,6 +63,7 @@ final class ServedAddresses implements AutoCloseable {
     private Map<Integer, Integer> localPorts = Map.of();
     private Set<Endpoint> applied = Set.of();
     private Map<Endpoint, IOException> failures = Map.of();
+    private final TakenPorts taken = new TakenPorts();
     private @Nullable String redirectFailure;
     private long retryAtNanos = System.nanoTime();
 
@@ -83,6 +87,18 @@ final class ServedAddresses implements AutoCloseable {
         }
         balancers = shared;
         desired = next;
+        Stream<Port> challenges = ports(next.challenges().isEmpty() ? List.of() : List.of(CHALLENGES), true);
+        taken.update(Stream.concat(
+                        challenges, shared.values().stream().flatMap(each -> ports(each.ports(), each.ipv6())))
+                .collect(Collectors.toSet()));
+    }
+
+    private Stream<Port> ports(List<SharedPort> ports, boolean ipv6) {
+        return addresses(ipv6).flatMap(address -> ports.stream().flatMap(port -> Port.of(port, address)));
+    }
+
+    private Stream<String> addresses(boolean ipv6) {
+        return desired.addresses().stream().filter(address -> ipv6 || !address.contains(":"));
     }
 
     /** Null for a balancer node that is not served on these addresses. */
@@ -96,13 +112,13 @@ final class ServedAddresses implements AutoCloseable {
                         shared.ports(),
                         shared.ports().stream()
                                 .filter(SharedPort::usesUdp)
-                                .flatMap(port -> endpoints(port.number(), shared.ipv6()))
+                                .flatMap(port -> endpoints(true, port.number(), shared.ipv6()))
                                 .collect(Collectors.toSet()));
     }
 
-    private Stream<Endpoint> endpoints(int port, boolean ipv6) {
-        return desired.addresses().stream()
-                .filter(address -> ipv6 || !address.contains(":"))
+    private Stream<Endpoint> endpoints(boolean udp, int port, boolean ipv6) {
+        return addresses(ipv6)
+                .filter(address -> !taken.contains(new Port(udp, address, port)))
                 .flatMap(address -> Stream.of(port, isRedirected(address) ? localPorts.getOrDefault(port, port) : port)
                         .map(bound -> new Endpoint(address, bound, port)));
     }
@@ -122,14 +138,14 @@ final class ServedAddresses implements AutoCloseable {
             for (BoundPort port : served.sharedPorts()) {
                 if (!port.udp()) {
                     keys.put(new SharedPortServer.Listener(node.id(), port.listenerPort()), port.port());
-                    endpoints(port.listenerPort(), ipv6).forEach(tcp::add);
+                    endpoints(false, port.listenerPort(), ipv6).forEach(tcp::add);
                 } else if (served.accepts()) {
-                    endpoints(port.listenerPort(), ipv6).forEach(udp::add);
+                    endpoints(true, port.listenerPort(), ipv6).forEach(udp::add);
                 }
             }
         }
         if (!desired.challenges().isEmpty()) {
-            endpoints(SharedPortServer.CHALLENGE_PORT, true).forEach(tcp::add);
+            endpoints(false, SharedPortServer.CHALLENGE_PORT, true).forEach(tcp::add);
         }
         server.route(new SharedPortServer.Routing(routes, keys, desired.challenges()));
         listen(role == Role.RETIRED ? Set.of() : tcp);
@@ -194,15 +210,24 @@ final class ServedAddresses implements AutoCloseable {
                 .noneMatch(each -> each.address().equals(address) && each.listenerPort() == listenerPort);
     }
 
-    /** Why one of a balancer node's TCP ports is not served; null if all are. */
+    /**
+     * Why one of a balancer node's ports is not served; null if all are. The node itself reports a failed bind for UDP.
+     */
     @Nullable String error(BalancerNode node) {
         BalancerNode.Shared shared = node.shared();
-        if (shared == null || failures.isEmpty()) {
+        if (shared == null) {
             return null;
+        }
+        Port held = ports(shared.ports(), shared.ipv6())
+                .filter(taken::contains)
+                .findFirst()
+                .orElse(null);
+        if (held != null) {
+            return describe(new Endpoint(held.address(), held.number(), held.number()), "Address already in use");
         }
         return shared.ports().stream()
                 .filter(SharedPort::usesTcp)
-                .flatMap(port -> endpoints(port.number(), shared.ipv6()))
+                .flatMap(port -> endpoints(false, port.number(), shared.ipv6()))
                 .filter(failures::containsKey)
                 .findFirst()
                 .map(each -> describe(

@@ -9,7 +9,7 @@ public record DnsListener(String address, int port) {
     private static final Pattern FORM = Pattern.compile("([0-9.]+)(?::([1-9][0-9]{0,4}))?");
 
     /** Reads {@code ADDRESS} or {@code ADDRESS:PORT}. */
-    static DnsListener parse(String text) {
+    public static DnsListener parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (parts.matches() && !parts.group(1).equals("0.0.0.0")) {
             int port = parts.group(2) == null ? ResolverRoute.PORT : Integer.parseInt(parts.group(2));

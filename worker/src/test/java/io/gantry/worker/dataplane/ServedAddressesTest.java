@@ -197,6 +197,35 @@ final class ServedAddressesTest {
     }
 
     @Test
+    void aPortIsNotTakenFromAProgramThatWouldShareIt() throws Exception {
+        Process other = new ProcessBuilder("python3", "-c", """
+                import socket, sys
+                server = socket.create_server(("127.0.0.1", int(sys.argv[1])), reuse_port=True)
+                print("ready", flush=True)
+                for _ in range(20):
+                    server.accept()[0].send(b"!")
+                """, String.valueOf(port)).start();
+        try {
+            assertThat(other.inputReader().readLine()).isEqualTo("ready");
+            add("a", "1", port, "127.0.0.0/8");
+            assertThat(addresses.error(nodes.get("a").node()))
+                    .contains("port " + port + " of " + V4, "Another program");
+            for (int i = 0; i < 20; i++) {
+                try (Socket socket = connect(V4)) {
+                    assertThat(socket.getInputStream().read()).isEqualTo('!');
+                }
+            }
+        } finally {
+            other.destroyForcibly().waitFor();
+        }
+        Await.PROCESSES.until("the port", () -> {
+            reconcile(Role.ALONE);
+            return addresses.error(nodes.get("a").node()) == null;
+        });
+        assertThat(get("a.test")).containsExactly("a");
+    }
+
+    @Test
     void aRetiredProcessReleasesItsPortsAndKeepsItsConnections() throws IOException {
         add("a", "1", port, "127.0.0.0/8");
         Socket open = connect(V4);

@@ -1,0 +1,90 @@
+package io.gantry.worker.linux;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads the kernel's lists of sockets in {@code /proc}. */
+public final class SocketTable {
+    private static final String TCP_LISTENING = "0A";
+    private static final String UDP_UNCONNECTED = "07";
+
+    /**
+     * The local end of a socket.
+     *
+     * @param link the target of its file descriptors
+     */
+    public record Row(InetAddress address, int port, String state, String link) {
+        public static Row parse(String line) {
+            String[] fields = line.strip().split("[ :]+", -1);
+            return new Row(
+                    decode(fields[1]), HexFormat.fromHexDigits(fields[2]), fields[5], "socket:[" + fields[13] + ']');
+        }
+
+        /** Of a TCP socket. */
+        public boolean listens() {
+            return state.equals(TCP_LISTENING);
+        }
+    }
+
+    private SocketTable() {}
+
+    /** The kernel prints an address as words of 32 bits, in the machine's byte order. */
+    private static InetAddress decode(String hex) {
+        ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
+        for (int start = 0; start < hex.length(); start += 8) {
+            bytes.putInt(HexFormat.fromHexDigits(hex, start, start + 8));
+        }
+        try {
+            return InetAddress.getByAddress(bytes.array());
+        } catch (UnknownHostException malformed) {
+            throw new IllegalArgumentException(hex, malformed);
+        }
+    }
+
+    /** The sockets of this network namespace that take packets from any client. */
+    public static List<Row> servers(boolean udp) throws IOException {
+        var servers = new ArrayList<Row>();
+        for (String name : udp ? List.of("udp", "udp6") : List.of("tcp", "tcp6")) {
+            try (Stream<String> lines = Files.lines(Path.of("/proc/net", name))) {
+                Stream<Row> rows = lines.skip(1).map(Row::parse);
+                // The listeners come before the connections, which can be many.
+                (udp ? rows.filter(row -> row.state().equals(UDP_UNCONNECTED)) : rows.takeWhile(Row::listens))
+                        .forEach(servers::add);
+            } catch (NoSuchFileException withoutIpv6) {
+                // Then there is no such socket.
+            }
+        }
+        return servers;
+    }
+
+    /** The targets of a process's file descriptors. */
+    public static Set<String> descriptors(long pid) throws IOException {
+        var targets = new HashSet<String>();
+        try (DirectoryStream<Path> links = Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
+            for (Path link : links) {
+                try {
+                    targets.add(Files.readSymbolicLink(link).toString());
+                } catch (NoSuchFileException closed) {
+                    // It is no descriptor any more.
+                }
+            }
+        } catch (DirectoryIteratorException exited) {
+            throw exited.getCause();
+        }
+        return targets;
+    }
+}
