@@ -106,6 +106,18 @@ install_skopeo() {
     require_commands skopeo:skopeo
 }
 
+install_pebble() {
+    require_commands pebble:pebble
+}
+
+install_ufw() {
+    require_commands ufw:ufw
+}
+
+install_unbound() {
+    SYSTEMD_OFFLINE=1 require_commands unbound:unbound
+}
+
 install_terraform5() {
     install_terraform 5.100.0
 }

@@ -38,6 +38,9 @@ final class Host {
     final Path directory;
     final String address;
 
+    /** Empty unless it is behind a router. */
+    String ipv6Address = "";
+
     /** The variables of later commands. Only PATH is inherited. */
     final Map<String, String> environment = new HashMap<>();
 
@@ -61,29 +64,60 @@ final class Host {
 
     /** Connects the device eth0, with this host's address, to a bridge of another host. */
     void connect(Host lan, String bridge) throws IOException {
-        String port = directory.getFileName().toString();
+        link(lan);
+        lan.run("ip", "link", "set", device(), "master", bridge);
+    }
+
+    /** Gives this host a network of its own behind a router, which gets the address 1 there. */
+    void connectToRouter(Host router, String ipv6Network) throws IOException {
+        link(router);
+        ipv6Address = ipv6Network + "10";
+        String gateway = address.replaceFirst("\\d+$", "1");
+        router.shell("ip address add %s/24 dev %s; ip address add %s1/64 dev %2$s nodad"
+                .formatted(gateway, device(), ipv6Network));
+        shell("ip address add %s/64 dev eth0 nodad; ip route add default via %s; ip route add default via %s1"
+                .formatted(ipv6Address, gateway, ipv6Network));
+    }
+
+    /** The name of the other end of eth0. */
+    private String device() {
+        return directory.getFileName().toString();
+    }
+
+    private void link(Host other) throws IOException {
         // Outside of the PID namespace, in which this host's PID means nothing.
-        List<String> command = List.of(
-                "nsenter",
-                "--net",
-                "--target=" + lan.namespaces.pid(),
+        var command = new ArrayList<>(other.enterNetwork());
+        command.addAll(List.of(
                 "ip",
                 "link",
                 "add",
-                port,
+                device(),
                 "up",
-                "master",
-                bridge,
                 "type",
                 "veth",
                 "peer",
                 "name",
                 "eth0",
                 "netns",
-                String.valueOf(namespaces.pid()));
+                String.valueOf(namespaces.pid())));
         assertThat(await(new ProcessBuilder(command).inheritIO().start())).isZero();
         run("ip", "address", "add", address + "/24", "dev", "eth0");
         run("ip", "link", "set", "eth0", "up");
+    }
+
+    /**
+     * Gives this host its own {@code /etc}, and keeps its {@code /var/lib} and {@code /var/log} in {@link #directory}.
+     */
+    void separateSystemFiles(String nameServer) {
+        shell("""
+                mkdir /run/etc /run/etc-work lib log
+                mount -t overlay overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/etc-work /etc
+                mount --bind lib /var/lib
+                mount --bind log /var/log
+                rm -rf /etc/resolv.conf /etc/hosts /etc/gantry
+                echo 'nameserver %s' >/etc/resolv.conf
+                echo '127.0.0.1 localhost' >/etc/hosts
+                """.formatted(nameServer));
     }
 
     /** The start of a command line that runs in this host's network, and in none of its other namespaces. */
@@ -105,6 +139,11 @@ final class Host {
                 .as("%s%n%s", List.of(command), result.output())
                 .isZero();
         return result.output().strip();
+    }
+
+    /** The same for a script, which ends at its first error. */
+    String shell(String script) {
+        return run("bash", "-ec", script);
     }
 
     /** Runs a command that may fail. */

@@ -22,6 +22,7 @@ public final class PackedProgram {
             "../deploy/README.md",
             "../docs",
             "../examples/experiments",
+            "../examples/terraform/https",
             "../LICENSE",
             "../NOTICE");
 

@@ -36,8 +36,11 @@ final class Terraform {
                 Path.of("src/test/terraform").resolve(stack).toAbsolutePath() + "/.",
                 ".");
         tofu("init", "-plugin-dir=" + tools.resolve("plugins"));
-        // With a checksum in the lock file, every command would hash the provider, over 1 GB,
-        // again.
+        removeChecksums(directory);
+    }
+
+    /** With a checksum in the lock file, every command would hash the provider, over 1 GB, again. */
+    static void removeChecksums(Path directory) throws IOException {
         Path lock = directory.resolve(".terraform.lock.hcl");
         Files.writeString(lock, Files.readString(lock).replaceAll("hashes = \\[[^]]*]", ""));
     }

@@ -20,6 +20,7 @@ import io.gantry.launcher.check.CheckCommand;
 import io.gantry.launcher.client.Explanation;
 import io.gantry.launcher.doctor.DoctorCommand;
 import io.gantry.launcher.export.ExportCommand;
+import io.gantry.launcher.host.DnsRecordsCommand;
 import io.gantry.launcher.host.EnvCommand;
 import io.gantry.launcher.host.InitCommand;
 import io.gantry.launcher.host.JoinCommand;
@@ -87,6 +88,7 @@ final class GantryCommand implements Runnable {
                     JoinCommand.class,
                     LeaveCommand.class,
                     TokenCommand.class,
+                    DnsRecordsCommand.class,
                     MembersCommand.class,
                     TransferLeadershipCommand.class,
                     ControlPlaneCommand.class,

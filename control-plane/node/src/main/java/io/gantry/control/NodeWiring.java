@@ -13,6 +13,7 @@ import io.gantry.control.admin.PeerClient;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.metric.Prometheus;
 import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.JoinSettings;
 import io.gantry.control.config.PrometheusConfig;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.OutboundClient;
@@ -118,7 +119,14 @@ final class NodeWiring {
         bindPrometheus();
         closer.on(new LogMaintenance(context)).start();
         joinCalls = new JoinCalls(
-                raft, commands, raft.membership(), tls, config.tls().statusToken(), clock, random);
+                raft,
+                commands,
+                raft.membership(),
+                tls,
+                config.tls().statusToken(),
+                JoinSettings.of(config),
+                clock,
+                random);
         logic = NodeLogic.start(context, raft.clock(), raft::commonLevel, choices());
         metrics.state(() -> ClusterState.of(raft.state()));
         metrics.gauges(NodeGauges.of(raft, logic.ecs().sessions(), live, context.storage()));

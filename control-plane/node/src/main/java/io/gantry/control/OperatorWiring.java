@@ -2,6 +2,7 @@ package io.gantry.control;
 
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.admin.Advise;
+import io.gantry.control.admin.DnsRecords;
 import io.gantry.control.admin.DrainReport;
 import io.gantry.control.admin.DrainStatus;
 import io.gantry.control.admin.DrainWorker;
@@ -63,6 +64,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         calls.put("own-drain-status", new DrainStatus(raft, drains).own());
         calls.put("interrupt", new RegionalCall(raft, commands, (_, own) -> new InterruptWorker(own)));
         calls.put("drain", new RegionalCall(raft, commands, (_, own) -> new DrainWorker(own)));
+        calls.put("dns-records", new DnsRecords(raft, node.config.dnsDomain()));
         calls.putAll(new KeyCalls(raft, commands, random).byName());
         calls.putAll(new FaultCalls(raft, commands, catalog.apis(), random).byName());
         calls.putAll(new SecretsKeyCalls(context).byName());

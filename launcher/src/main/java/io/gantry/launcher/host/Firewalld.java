@@ -99,8 +99,9 @@ record Firewalld(Path directory, Progress progress) {
     }
 
     private static String rule(Opening opening) {
-        return "<rule family=\"ipv4\">%s%s%s<accept/></rule>"
+        return "<rule family=\"%s\">%s%s%s<accept/></rule>"
                 .formatted(
+                        opening.isIpv6() ? "ipv6" : "ipv4",
                         address("source", opening.from()),
                         address("destination", opening.to()),
                         opening.protocol().equals(Opening.VRRP) ? "<protocol value=\"112\"/>" : port(opening));

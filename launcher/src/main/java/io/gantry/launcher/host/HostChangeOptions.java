@@ -107,6 +107,11 @@ final class HostChangeOptions {
         return Stream.concat(stored.stream(), missing.stream()).toList();
     }
 
+    /** Repeats {@code --peer-range} for the other machines, after a space; empty if it is not given. */
+    String peerOption() {
+        return ranges.isEmpty() ? "" : " --peer-range " + String.join(",", texts(parse("--peer-range", ranges)));
+    }
+
     boolean hasClients() {
         return !clients.isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.gantry.launcher.host;
 
 import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.JoinSettings;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,6 +45,9 @@ public final class InitCommand implements Callable<Integer> {
     @Mixin
     private final HostChangeOptions changes = new HostChangeOptions();
 
+    @Mixin
+    private final AcmeOptions acme = new AcmeOptions();
+
     @Option(
             names = "--region",
             paramLabel = "REGION",
@@ -57,12 +62,13 @@ public final class InitCommand implements Callable<Integer> {
         }
         String range = balancers.validated();
         changes.validate();
+        Map<String, String> shared = acme.validated();
         HostFiles files = host.files();
-        files.locked(() -> init(files, range));
+        files.locked(() -> init(files, range, shared));
         return 0;
     }
 
-    private void init(HostFiles files, @Nullable String balancerRange) throws IOException {
+    private void init(HostFiles files, @Nullable String balancerRange, Map<String, String> shared) throws IOException {
         var progress = new Progress(System.out);
         HostService service = HostService.of(files, Kind.CONTROL_PLANE, progress);
         CertificateAuthority stored = files.tls().readAuthority();
@@ -70,6 +76,11 @@ public final class InitCommand implements Callable<Integer> {
         String pin = JoinToken.pinOf(authority.certificate());
         var node = new NodeSetup(files, service, new PinnedTrust(pin).client());
         if (files.isInstalled(Kind.CONTROL_PLANE, pin)) {
+            if (!JoinSettings.of(node.config()).entrySet().containsAll(shared.entrySet())) {
+                throw new Failure(
+                        "This machine is a node already, with other ACME settings. Change them in %s on every node, and restart the nodes one at a time."
+                                .formatted(files.config(Kind.CONTROL_PLANE)));
+            }
             progress.done("this machine is a node already; its files stay as they are");
         } else if (Files.exists(files.config(Kind.WORKER))) {
             throw HostFiles.existing(files.config(Kind.WORKER));
@@ -81,7 +92,8 @@ public final class InitCommand implements Callable<Integer> {
                     authority,
                     List.of(),
                     region,
-                    HexFormat.of().formatHex(statusToken));
+                    HexFormat.of().formatHex(statusToken),
+                    shared);
         }
         ControlPlaneConfig config = node.config();
         changes.applyForNode(files, config, List.of(), progress);
@@ -94,8 +106,13 @@ public final class InitCommand implements Callable<Integer> {
         progress.done("the node %s is ready".formatted(config.node()));
         DoctorCommand.printFindings(files);
         System.out.println();
+        TokenCommand.print(remote, JoinToken.Role.NODE, "default", TokenCommand.DEFAULT_LIFETIME, changes.peerOption());
         TokenCommand.print(
-                remote, List.of(JoinToken.Role.values()), "default", TokenCommand.DEFAULT_LIFETIME, balancerRange);
+                remote,
+                JoinToken.Role.WORKER,
+                "default",
+                TokenCommand.DEFAULT_LIFETIME,
+                changes.peerOption() + (balancerRange == null ? "" : " --balancer-range " + balancerRange));
         System.out.printf(
                 """
                 To use the AWS CLI and gantry, here as root or elsewhere with copies of the two files:

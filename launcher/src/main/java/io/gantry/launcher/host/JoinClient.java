@@ -12,6 +12,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -67,6 +69,13 @@ final class JoinClient {
         /** For nodes only. */
         String statusToken() {
             return reply.path("statusToken").asString();
+        }
+
+        /** For nodes only; see {@link io.gantry.control.config.JoinSettings}. */
+        Map<String, String> settings() {
+            var settings = new TreeMap<String, String>();
+            reply.path("settings").forEachEntry((name, value) -> settings.put(name, value.asString()));
+            return settings;
         }
 
         /** A node that has lost its data must not come back as the same member. */

@@ -52,6 +52,9 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin
     private final BalancerRangeOption balancers = new BalancerRangeOption();
 
+    @Mixin
+    private final AddressOptions served = new AddressOptions();
+
     @Option(
             names = "--ceph-config",
             paramLabel = "FILE",
@@ -80,14 +83,18 @@ public final class JoinCommand implements Callable<Integer> {
             throw new Failure("--client-range is for nodes, but this is a worker's token.");
         }
         changes.validate();
-        Map<String, String> ceph = cephSettings(token.role());
+        var settings = new TreeMap<>(served.validated());
+        if (!settings.isEmpty() && token.role() == JoinToken.Role.NODE) {
+            throw new Failure("--%s is for workers, but this is a node's token.".formatted(settings.firstKey()));
+        }
+        settings.putAll(cephSettings(token.role()));
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
         HostFiles files = host.files();
         files.locked(() -> {
             switch (token.role()) {
                 case NODE -> joinNode(client, HostService.of(files, Kind.CONTROL_PLANE, progress));
-                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress), range, ceph);
+                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress), range, settings);
             }
         });
         DoctorCommand.printFindings(files);
@@ -122,7 +129,8 @@ public final class JoinCommand implements Callable<Integer> {
             HostOptions.Identity self = host.identity(client.handshake().localAddress());
             grant = client.redeem(self.name());
             grant.requireNoMember(self);
-            node.write(self, grant.authority(), grant.addresses(), grant.region(), grant.statusToken());
+            node.write(
+                    self, grant.authority(), grant.addresses(), grant.region(), grant.statusToken(), grant.settings());
         }
         ControlPlaneConfig config = node.config();
         Credentials rootKey = Credentials.read(config.rootCredentials());
@@ -151,13 +159,13 @@ public final class JoinCommand implements Callable<Integer> {
     }
 
     private void joinWorker(
-            JoinClient client, HostService service, @Nullable String balancerRange, Map<String, String> ceph)
+            JoinClient client, HostService service, @Nullable String balancerRange, Map<String, String> settings)
             throws IOException {
         var worker = new WorkerSetup(service.files(), service, client.http());
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());
             worker.validateSetting("balancer-range", balancerRange);
-            ceph.forEach(worker::validateSetting);
+            settings.forEach(worker::validateSetting);
             if (worker.mayUseEngine()) {
                 var _ = changes.provideEngine(service);
             }
@@ -170,7 +178,7 @@ public final class JoinCommand implements Callable<Integer> {
                     handshake.authority(),
                     client.redeem(self.name()),
                     balancerRange,
-                    ceph,
+                    settings,
                     changes.provideEngine(service));
         }
         changes.applyForWorker(service.files(), service.progress());

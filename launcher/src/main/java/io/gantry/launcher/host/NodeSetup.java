@@ -3,6 +3,7 @@ package io.gantry.launcher.host;
 import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.JoinSettings;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.launcher.client.Credentials;
@@ -13,9 +14,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,13 +29,15 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
      * Writes the files of a new node.
      *
      * @param members the addresses of the nodes to join; none to found an installation
+     * @param shared see {@link JoinSettings}
      */
     void write(
             HostOptions.Identity self,
             CertificateAuthority authority,
             List<String> members,
             String region,
-            String statusToken)
+            String statusToken,
+            Map<String, String> shared)
             throws IOException {
         self.requireFreePorts();
         PrivateDirectory.ensure(files.data(Kind.CONTROL_PLANE));
@@ -53,8 +58,22 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
         if (!statusToken.isEmpty()) {
             settings.put("status-token", statusToken);
         }
+        settings.putAll(writeFiles(shared));
         files.writeConfig(Kind.CONTROL_PLANE, settings);
         service.progress().done("wrote " + files.config(Kind.CONTROL_PLANE));
+    }
+
+    /** Replaces the content of files by their paths. They are in the data directory, which the node's user can read. */
+    private Map<String, String> writeFiles(Map<String, String> shared) throws IOException {
+        var settings = new TreeMap<>(shared);
+        for (var setting : settings.entrySet()) {
+            if (setting.getKey().endsWith(JoinSettings.FILE_SUFFIX)) {
+                Path file = files.tls().directory().resolve(setting.getKey());
+                HostFiles.write(file, setting.getValue(), HostFiles.PRIVATE);
+                setting.setValue(file.toString());
+            }
+        }
+        return settings;
     }
 
     ControlPlaneConfig config() {

@@ -2,6 +2,7 @@ package io.gantry.launcher.host;
 
 import io.gantry.common.doctor.Probe;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.DnsListener;
@@ -70,18 +71,27 @@ record Opening(String device, String from, String to, String protocol, int first
                 openings.add(new Opening("", peer, Probe.VRRP_GROUP, VRRP, 0, 0));
             }
         }
+        List<String> served = Stream.concat(
+                        Stream.ofNullable(balancers),
+                        network.balancerAddresses().stream().map(BalancerAddress::local))
+                .filter(address -> !BalancerFronts.isLoopback(address))
+                .toList();
         DnsListener dns = network.dnsListener();
         for (String protocol : TRANSPORTS) {
             openings.add(new Opening(TASK_DEVICES, "", "", protocol, DNS_PORT, DNS_PORT));
-            if (onLan && balancers != null) {
+            for (String address : served) {
                 int first = BalancerFronts.FIRST_LOCAL_PORT;
-                openings.add(new Opening("", "", balancers, protocol, first, first + BalancerFronts.LOCAL_PORTS - 1));
+                openings.add(new Opening("", "", address, protocol, first, first + BalancerFronts.LOCAL_PORTS - 1));
             }
             if (dns != null) {
                 openings.add(new Opening("", "", dns.address(), protocol, dns.port(), dns.port()));
             }
         }
         return openings;
+    }
+
+    boolean isIpv6() {
+        return to.contains(":");
     }
 
     String ports(char separator) {

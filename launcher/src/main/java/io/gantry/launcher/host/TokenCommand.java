@@ -7,7 +7,6 @@ import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.ShortText;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -60,30 +59,27 @@ public final class TokenCommand implements Callable<Integer> {
                 .filter(each -> each.text().equalsIgnoreCase(role))
                 .findFirst()
                 .orElseThrow(() -> new Failure("A token is for a node or a worker, not for '%s'.".formatted(role)));
-        print(remote.open(), List.of(chosen), ShortText.shortName(remote.cluster()), lifetime, null);
+        print(remote.open(), chosen, ShortText.shortName(remote.cluster()), lifetime, "");
         return 0;
     }
 
-    static void print(
-            Remote remote, List<Role> roles, String cluster, Duration lifetime, @Nullable String balancerRange) {
-        for (Role role : roles) {
-            JsonNode reply = remote.api()
-                    .operate(
-                            "create-join-token",
-                            JsonNodeFactory.instance
-                                    .objectNode()
-                                    .put("role", role.text())
-                                    .put("cluster", cluster)
-                                    .put("seconds", lifetime.toSeconds()));
-            String nodes =
-                    reply.path("nodes").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
-            System.out.printf(
-                    "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%s%n%n",
-                    role.text(),
-                    reply.path("expiresAt").asString(),
-                    nodes,
-                    reply.path("token").asString(),
-                    role == Role.WORKER && balancerRange != null ? " --balancer-range " + balancerRange : "");
-        }
+    /** Appends {@code options} to the command. */
+    static void print(Remote remote, Role role, String cluster, Duration lifetime, String options) {
+        JsonNode reply = remote.api()
+                .operate(
+                        "create-join-token",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("role", role.text())
+                                .put("cluster", cluster)
+                                .put("seconds", lifetime.toSeconds()));
+        String nodes = reply.path("nodes").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
+        System.out.printf(
+                "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%s%n%n",
+                role.text(),
+                reply.path("expiresAt").asString(),
+                nodes,
+                reply.path("token").asString(),
+                options);
     }
 }

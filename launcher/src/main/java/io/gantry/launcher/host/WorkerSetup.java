@@ -79,8 +79,8 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
 
     /** Fails if a value is given, and the worker's file has another. */
     void validateSetting(String name, @Nullable String value) {
-        if (value != null
-                && !value.equals(settings().raw(name.toUpperCase(Locale.ROOT).replace('-', '_')))) {
+        String stored = settings().raw(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+        if (value != null && (stored == null || !value.equals(stored.replace(", ", ",")))) {
             throw new Failure("This machine is a worker already. Set \"%s: %s\" in %s, and restart the worker."
                     .formatted(name, value, files.config(Kind.WORKER)));
         }

@@ -81,6 +81,36 @@ class FirewallTest {
     }
 
     @Test
+    void listenersAreOpenedAtTheLocalAddressesOfBothFamilies(@TempDir Path directory) throws IOException {
+        List<Opening> openings = Opening.ofWorker(
+                WorkerConfig.from(Map.of(
+                        "GANTRY_DATA_DIR",
+                        "/nonexistent",
+                        "GANTRY_AWSVPC",
+                        "auto",
+                        "GANTRY_TUNNEL_ADDRESS",
+                        "10.0.0.2",
+                        "GANTRY_BALANCER_ADDRESSES",
+                        "192.0.2.5=10.0.0.2, 2001:DB8:0:0::5, 127.0.0.2")::get),
+                List.of(),
+                0);
+        ufw("ufw allow to 2001:db8::5 port 61000:65499 proto udp comment 'w'\n").admit("w", openings);
+        assertThat(commands)
+                .filteredOn(command -> !command.startsWith("allow in on"))
+                .containsExactlyInAnyOrder(
+                        "allow to 10.0.0.2 port 61000:65499 proto tcp comment w",
+                        "allow to 10.0.0.2 port 61000:65499 proto udp comment w",
+                        "allow to 2001:db8::5 port 61000:65499 proto tcp comment w");
+
+        new Firewalld(directory, progress).admit("w", openings, this::reload);
+        assertThat(directory.resolve("policies/w.xml"))
+                .content()
+                .contains(
+                        "<rule family=\"ipv4\"><destination address=\"10.0.0.2\"/><port port=\"61000-65499\" protocol=\"tcp\"/>",
+                        "<rule family=\"ipv6\"><destination address=\"2001:db8::5\"/><port port=\"61000-65499\" protocol=\"udp\"/>");
+    }
+
+    @Test
     void aRangeOfClientsClosesTheApiToAllOthersButPeers() {
         ufw("ufw allow 8700/tcp comment 'n'\n")
                 .admit("n", Opening.ofNode(8700, List.of("10.0.0.0/24"), List.of("10.9.0.0/16")));

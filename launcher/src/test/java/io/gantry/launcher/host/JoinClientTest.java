@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
@@ -12,15 +13,23 @@ import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.kernel.tls.TlsMode;
+import io.gantry.control.services.acm.acme.AcmeSettings;
+import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.LocalProcess.Kind;
+import io.gantry.launcher.text.Progress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +52,11 @@ class JoinClientTest {
             CertificateAuthority.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final String ADDRESS = "127.0.0.1:" + TestPorts.reserve(3);
 
+    private static final String BINDING_KEY = "dGhlLWtleS1vZi10aGUtYmluZGluZw";
+
+    @TempDir
+    static Path secrets;
+
     @TempDir
     static Path data;
 
@@ -55,7 +69,26 @@ class JoinClientTest {
         TlsFiles.in(data).write(TlsMode.REQUIRE);
         node = ControlPlane.start(ControlPlaneConfig.from(Settings.of(
                 null,
-                Map.of("GANTRY_NODE_ID", "n1", "GANTRY_DATA_DIR", data.toString(), "GANTRY_PEERS", "n1=" + ADDRESS))));
+                Map.of(
+                        "GANTRY_NODE_ID",
+                        "n1",
+                        "GANTRY_DATA_DIR",
+                        data.toString(),
+                        "GANTRY_PEERS",
+                        "n1=" + ADDRESS,
+                        "GANTRY_ACME_DIRECTORY",
+                        "https://127.0.0.1:1/dir",
+                        "GANTRY_ACME_DOMAINS",
+                        "Example.test., 111122223333=other.test",
+                        "GANTRY_ACME_RESOLVER",
+                        "[::1]:5353",
+                        "GANTRY_ACME_EAB_KEY_ID",
+                        "kid",
+                        "GANTRY_ACME_EAB_KEY_FILE",
+                        Files.writeString(secrets.resolve("eab"), BINDING_KEY + "\r\n")
+                                .toString(),
+                        "GANTRY_ACME_CA_FILE",
+                        TlsFiles.in(data).certificate().toString()))));
         Credentials key =
                 Await.seconds(60).value("the root key", () -> Credentials.read(data.resolve("root-credentials")));
         root = new Remote(
@@ -99,11 +132,38 @@ class JoinClientTest {
     }
 
     @Test
+    void aNodeGetsTheAcmeSettingsWithCopiesOfTheirFiles(@TempDir Path directory) throws IOException {
+        JoinClient client = client(token(root, "node", 60));
+        JoinClient.Grant grant = client.redeem("with-acme");
+        var files = new HostFiles(directory);
+        var service = new HostService(
+                files, Kind.CONTROL_PLANE, directory, new Progress(new PrintStream(OutputStream.nullOutputStream())));
+        var setup = new NodeSetup(files, service, client.http());
+        var self = new HostOptions.Identity(
+                "with-acme", "127.0.0.1", InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(3));
+        setup.write(self, grant.authority(), grant.addresses(), grant.region(), grant.statusToken(), grant.settings());
+
+        Path copy = directory.resolve("var/lib/gantry/control-plane/tls/acme-eab-key-file");
+        assertThat(copy).hasContent(BINDING_KEY);
+        assertThat(setup.config().acme())
+                .isEqualTo(new AcmeSettings(
+                        URI.create("https://127.0.0.1:1/dir"),
+                        "",
+                        List.of(new AcmeDomain(null, "example.test"), new AcmeDomain("111122223333", "other.test")),
+                        new CaBundle(List.of(AUTHORITY.certificate())),
+                        new AcmeSettings.Binding("kid", copy),
+                        new InetSocketAddress(InetAddress.ofLiteral("::1"), 5353)));
+        assertThat(files.config(Kind.CONTROL_PLANE)).content().doesNotContain(BINDING_KEY, secrets.toString());
+        assertThat(Await.seconds(60).value("the audit record", () -> auditRecord("with-acme")))
+                .doesNotContain(BINDING_KEY);
+    }
+
+    @Test
     void aWorkerGetsOnlyAKeyOfItsOwn() {
         String token = token(root, "worker", 60);
         JoinClient.Grant grant = client(token).redeem("w1");
         assertThat(grant.reply().toString())
-                .doesNotContain("PRIVATE KEY", root.credentials().secret());
+                .doesNotContain("PRIVATE KEY", BINDING_KEY, root.credentials().secret());
         assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60)).hasMessageContaining("AccessDenied");
         assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2"))
                 .hasMessageContaining("cannot join a node");

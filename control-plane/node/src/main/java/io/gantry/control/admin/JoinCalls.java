@@ -36,6 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Creates, lists and revokes join tokens, and gives a machine that presents one its identity.
  *
  * @param statusToken the setting that all nodes share
+ * @param settings see {@link io.gantry.control.config.JoinSettings}
  * @param random that nobody can predict
  */
 public record JoinCalls(
@@ -44,6 +45,7 @@ public record JoinCalls(
         Membership membership,
         NodeTls tls,
         String statusToken,
+        Map<String, String> settings,
         Clock clock,
         RandomGenerator random) {
     private static final Duration MAX_LIFETIME = Duration.ofDays(30);
@@ -201,6 +203,7 @@ public record JoinCalls(
             reply.put("authority", authority.toSecretPem())
                     .put("statusToken", statusToken)
                     .put("region", identity.home().region());
+            settings.forEach(reply.putObject("settings")::put);
         } else {
             key = new WorkerKeyCalls(replica, commands, random)
                     .create(

@@ -43,6 +43,7 @@ public final class AuditLog implements AutoCloseable {
             "drain-status",
             "own-drain-status",
             "node-findings",
+            "dns-records",
             "why",
             "advise",
             "plan",

@@ -11,6 +11,7 @@ import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.SharedPort;
 import io.gantry.control.TestNode;
+import io.gantry.control.admin.DnsRecords;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.acm.CertificateKeys;
@@ -38,6 +39,8 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Balancers on the addresses of workers that only register. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
@@ -209,6 +212,46 @@ final class SharedBalancersTest {
         worker("192.0.2.1=10.0.0.1,2001:db8::1", DnsConfig.LISTENER_ATTRIBUTE, "10.0.0.1:53");
         worker("192.0.2.2", DnsConfig.LISTENER_ATTRIBUTE, "192.0.2.2:53");
         worker("192.0.2.3");
+    }
+
+    @Test
+    void theRecordsForAnotherProviderHavePublicAddressesAndNamesOnly() {
+        threeWorkers();
+        LoadBalancer shop = create(TestNode.ACCOUNT, "application", "internet-facing", "dualstack");
+        tag(shop, ".shop.test");
+        var route53 = node.client(Route53Client.builder());
+        route53.createHostedZone(r -> r.name("public.test").callerReference("one"));
+        route53.createHostedZone(r -> r.name("private.test")
+                .callerReference("two")
+                .vpc(vpc -> vpc.vpcId(shop.vpcId()).vpcRegion("us-east-1")));
+        pass(2);
+
+        JsonNode answer =
+                new DnsRecords(node.context.replica(), "lb.test").answer(JsonNodeFactory.instance.objectNode());
+        assertThat(answer.path("zones"))
+                .map(zone -> zone.path("name").asString())
+                .containsExactly("lb.test", "public.test");
+        assertThat(answer.at("/zones/1/records"))
+                .map(SharedBalancersTest::line)
+                .containsExactly(
+                        "public.test. NS gantry-ns1.public.test.", "public.test. NS gantry-ns2.public.test.",
+                        "gantry-ns1.public.test. A 192.0.2.1", "gantry-ns2.public.test. A 192.0.2.2");
+        assertThat(answer.at("/balancers/0/name").asString()).isEqualTo(shop.loadBalancerName());
+        assertThat(answer.at("/balancers/0/records"))
+                .map(SharedBalancersTest::line)
+                .containsExactly(
+                        "*.shop.test. A 192.0.2.1",
+                        "*.shop.test. A 192.0.2.2",
+                        "*.shop.test. A 192.0.2.3",
+                        "*.shop.test. AAAA 2001:db8::1");
+    }
+
+    private static String line(JsonNode record) {
+        return String.join(
+                " ",
+                record.path("name").asString(),
+                record.path("type").asString(),
+                record.path("value").asString());
     }
 
     @Test

@@ -1,0 +1,77 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.system.Page.Step;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs the blocks of "From three servers to HTTPS", each on the host that its first line names. */
+final class HttpsGuide {
+    /** Keeps the variables of one block for the next. */
+    private static final String SHELL = """
+            set -o pipefail
+            [ ! -f variables ] || . ./variables
+            %s
+            export -p >variables.$$ && mv variables.$$ variables
+            """;
+
+    private final List<Step> steps = Page.steps(Path.of("../docs/start/https.md"));
+    private final Set<Step> remaining = new LinkedHashSet<>(steps);
+    private final Map<String, String> replacements = new HashMap<>();
+    private final List<Host> servers;
+    private final Host client;
+
+    HttpsGuide(List<Host> servers, Host client) throws IOException {
+        this.servers = servers;
+        this.client = client;
+    }
+
+    /** Changes the text of later commands. */
+    synchronized void replace(String text, String replacement) {
+        replacements.put(text, replacement);
+    }
+
+    /** Runs the only block that contains a text. Requires the output that the page shows, if it shows one. */
+    String run(String text) {
+        Step step = only(text);
+        String place = step.commands().lines().findFirst().orElseThrow();
+        Host host = place.equals("# On your own machine")
+                ? client
+                : servers.stream()
+                        .filter(each -> place.equals("# On " + each.address))
+                        .findFirst()
+                        .orElseThrow();
+        String output = host.shell(SHELL.formatted(commands(step)));
+        if (!step.output().isEmpty()) {
+            assertThat(output + '\n').as(step.commands()).matches(step.outputPattern());
+        }
+        return output;
+    }
+
+    private synchronized Step only(String text) {
+        List<Step> found =
+                steps.stream().filter(step -> step.commands().contains(text)).toList();
+        assertThat(found).as("blocks with %s", text).hasSize(1);
+        remaining.remove(found.getFirst());
+        return found.getFirst();
+    }
+
+    private synchronized String commands(Step step) {
+        String commands = step.commands();
+        for (var each : replacements.entrySet()) {
+            commands = commands.replace(each.getKey(), each.getValue());
+        }
+        return commands;
+    }
+
+    /** The blocks that have not been run. */
+    synchronized List<Step> remaining() {
+        return List.copyOf(remaining);
+    }
+}
