@@ -109,7 +109,7 @@ public final class PatchLog {
                     return null;
                 } else if (!found.equals(id)) {
                     id = found;
-                    position = length(header) + length(found);
+                    position = (long) length(header) + length(found);
                     value = null;
                 }
                 if (channel.size() > position) {

@@ -202,7 +202,7 @@ final class ServedAddresses implements AutoCloseable {
     private static Stream<Endpoint> redirected(Set<Endpoint> endpoints, String address) {
         return endpoints.stream()
                 .filter(each -> each.address().equals(address) && each.port() != each.listenerPort())
-                .sorted(Comparator.comparing(Endpoint::port));
+                .sorted(Comparator.comparingInt(Endpoint::port));
     }
 
     private boolean isBound(String address, int listenerPort) {

@@ -66,9 +66,7 @@ public final class ServiceConnectNamespaces {
     }
 
     private static List<Shape> shapes(@Nullable ServiceConnectMember member) {
-        return Stream.ofNullable(member)
-                .flatMap(each -> each.revisions().stream())
-                .map(each -> new Shape(each.number(), each.namespaceId(), each.ports(), hasHostPorts(each)))
+        return member == null ? List.of() : member.revisions().stream().map(each -> new Shape(each.number(), each.namespaceId(), each.ports(), hasHostPorts(each)))
                 .toList();
     }
 
