@@ -119,6 +119,15 @@ final class ProxyBench implements Callable<Integer> {
                     contender(wrk, shared, tls),
                     contender(wrk, own, tls));
         }
+        for (boolean tls : List.of(false, true)) {
+            wrk.runClosing(
+                    shared.url(tls),
+                    Duration.ofSeconds(warmUpSeconds).dividedBy(2).plusSeconds(1));
+            report.compare(
+                    (tls ? "HTTPS" : "HTTP") + " connections to a shared port, beside its own",
+                    new Contender(List.of(own.process()), () -> wrk.runClosing(shared.url(tls), options.time())),
+                    new Contender(List.of(own.process()), () -> wrk.runClosing(own.url(tls), options.time())));
+        }
     }
 
     /** Compares the same process with many changing targets and with one, in turns. */

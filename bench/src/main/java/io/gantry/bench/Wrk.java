@@ -23,14 +23,25 @@ final class Wrk {
 
     private final Scratch scratch;
     private final Path script;
+    private final Path closingScript;
 
     Wrk(Scratch scratch) throws IOException {
         this.scratch = scratch;
         script = Files.writeString(scratch.file("summary.lua"), SCRIPT);
+        closingScript = Files.writeString(scratch.file("closing.lua"), SCRIPT + "wrk.headers.Connection = 'close'\n");
     }
 
     /** Fails if any request does. */
     Measured run(String url, Duration time) throws IOException {
+        return run(url, time, script);
+    }
+
+    /** The same, with a new connection for each request. */
+    Measured runClosing(String url, Duration time) throws IOException {
+        return run(url, time, closingScript);
+    }
+
+    private Measured run(String url, Duration time, Path lua) throws IOException {
         String output = scratch.output(List.of(
                 "wrk",
                 "-t1",
@@ -39,7 +50,7 @@ final class Wrk {
                 "--timeout",
                 "30",
                 "-s",
-                script.toString(),
+                lua.toString(),
                 url));
         long[] figures = Arrays.stream(output.lines().toList().getLast().split(" ", -1))
                 .mapToLong(Long::parseLong)

@@ -25,8 +25,8 @@ public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> pub
      */
     public record VpcZones(int vni, List<Integer> privateZones, List<Integer> publicZones) {}
 
-    /** An address is healthy while it, or the local address behind it, accepts TCP connections on a port. */
-    public record Check(String address, String local, int port) {}
+    /** An address is healthy while one of its checks can open a TCP connection to the target's port. */
+    public record Check(String address, String target, int port) {}
 
     public DnsConfig {
         checks = Objects.requireNonNullElse(checks, List.of());

@@ -13,7 +13,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NetworkPatchReceiverTest {
-    private static final String PIECE = "{\"vpcs\":{\"a\":{\"vni\":%d}}}";
 
     private final List<Integer> applied = new ArrayList<>();
     private final List<Long> requests = new ArrayList<>();
@@ -23,7 +22,8 @@ class NetworkPatchReceiverTest {
     private void receive(long number, boolean reset, int vni, int vniOfDigest) {
         var vpc = new VpcNetwork(null, vniOfDigest, List.of(), List.of(), List.of());
         long digest = Digest.of(new GantryNetworkMessage(KeyedList.of(Map.of("a", vpc)), List.of(), null, null, 0));
-        receiver.received(new GantryNetworkPatchMessage(number, reset, PIECE.formatted(vni), digest, 0));
+        receiver.received(new GantryNetworkPatchMessage(
+                number, reset, "{\"vpcs\":{\"a\":{\"vni\":%d}}}".formatted(vni), digest, 0));
     }
 
     @Test

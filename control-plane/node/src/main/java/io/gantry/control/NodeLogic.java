@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +76,11 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      */
     public static NodeLogic start(
             NodeContext node, Clock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
-        var ecs =
-                new EcsModule(node, choices.ecs(), new Authorizer(node.replica(), node.clock(), Modules.principals()));
+        var ecs = new EcsModule(
+                node,
+                choices.ecs(),
+                new Authorizer(node.replica(), node.clock(), Modules.principals()),
+                Optional.ofNullable(choices.acme()).map(AcmeSettings::domains).orElse(List.of()));
         List<ServiceModule> modules = Modules.of(node, ecs, choices);
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();

@@ -42,6 +42,9 @@ public final class SharedPortServer {
      */
     private static final int MAX_PENDING = 1_024;
 
+    /** How long a TCP listener on port 80 waits for a request that may be a challenge, while there is one. */
+    private static final Duration MAX_CHALLENGE_TIME = Duration.ofMillis(500);
+
     private static final int BACKLOG = 4_096;
     private static final Duration ERROR_PAUSE = Duration.ofMillis(100);
 
@@ -143,13 +146,18 @@ public final class SharedPortServer {
 
     private void dispatch(SocketChannel client, int port) {
         try {
-            var input = new RecordingInput(client.socket(), MAX_PREAMBLE_TIME);
-            Preamble preamble = routing.routes().isPlain(port) ? null : read(client, input);
+            boolean plain = routing.routes().isPlain(port);
+            var input = new RecordingInput(client.socket(), plain ? MAX_CHALLENGE_TIME : MAX_PREAMBLE_TIME);
+            Preamble preamble = plain ? null : read(client, input);
+            Preamble request =
+                    plain && port == CHALLENGE_PORT && !routing.challenges().isEmpty()
+                            ? readIfAny(client, input)
+                            : preamble;
             Routing current = routing;
-            String challenge = preamble != null
+            String challenge = request != null
                             && port == CHALLENGE_PORT
-                            && preamble.target().startsWith(CHALLENGE_PATH)
-                    ? current.challenges().get(preamble.target().substring(CHALLENGE_PATH.length()))
+                            && request.target().startsWith(CHALLENGE_PATH)
+                    ? current.challenges().get(request.target().substring(CHALLENGE_PATH.length()))
                     : null;
             String id = current.routes()
                     .select(
@@ -182,6 +190,14 @@ public final class SharedPortServer {
     private Preamble read(SocketChannel client, RecordingInput input) throws IOException {
         try (var _ = track(client)) {
             return Preamble.read(input);
+        }
+    }
+
+    private @Nullable Preamble readIfAny(SocketChannel client, RecordingInput input) {
+        try {
+            return read(client, input);
+        } catch (IOException otherProtocol) {
+            return null;
         }
     }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -174,10 +175,9 @@ public final class DataPlaneProcess {
 
     /** The ports of the listeners that the worker wants on the machine's addresses. */
     public List<SharedPort> sharedPorts() throws IOException {
-        return Stream.ofNullable((files.isCurrent() ? files : files.other())
-                        .desiredFile()
-                        .read())
-                .flatMap(state -> state.nodes().stream())
+        DataPlaneFiles.Desired state =
+                (files.isCurrent() ? files : files.other()).desiredFile().read();
+        return Objects.requireNonNullElse(state, DataPlaneFiles.Desired.NOTHING).nodes().stream()
                 .flatMap(wired -> Stream.ofNullable(wired.node().shared()))
                 .flatMap(shared -> shared.ports().stream())
                 .distinct()

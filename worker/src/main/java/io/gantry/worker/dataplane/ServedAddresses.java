@@ -78,12 +78,14 @@ final class ServedAddresses implements AutoCloseable {
         }
         if (!shared.equals(balancers) || localPorts.isEmpty()) {
             routes = new SharedRoutes(shared);
-            localPorts = BalancerFronts.localPorts(Stream.concat(
-                            Stream.of(SharedPortServer.CHALLENGE_PORT),
-                            shared.values().stream()
-                                    .flatMap(each -> each.ports().stream())
-                                    .map(SharedPort::number))
-                    .toList());
+            localPorts = BalancerFronts.localPorts(
+                    Stream.concat(
+                                    Stream.of(SharedPortServer.CHALLENGE_PORT),
+                                    shared.values().stream()
+                                            .flatMap(each -> each.ports().stream())
+                                            .map(SharedPort::number))
+                            .toList(),
+                    localPorts);
         }
         balancers = shared;
         desired = next;

@@ -62,7 +62,7 @@ public record ListenerChecks(NetworkSettings network, DataPlaneProcess dataPlane
         var ports = new LinkedHashMap<Port, Severity>();
         List<SharedPort> listeners = network.balancerAddresses().isEmpty() ? List.of() : dataPlane.sharedPorts();
         Map<Integer, Integer> redirected = BalancerFronts.localPorts(
-                listeners.stream().map(SharedPort::number).toList());
+                listeners.stream().map(SharedPort::number).toList(), Map.of());
         for (BalancerAddress address : network.balancerAddresses()) {
             WEB_PORTS.forEach(number -> ports.putIfAbsent(new Port(false, address.local(), number), Severity.WARNING));
             for (SharedPort listener : listeners) {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -33,15 +34,25 @@ public final class BalancerFronts {
     /** The local port of each listener port. All balancer nodes compute the same. */
     public static Map<Integer, Integer> localPorts(BalancerConfig config) {
         return localPorts(
-                config.listeners().stream().map(BalancerConfig.Listener::port).toList());
+                config.listeners().stream().map(BalancerConfig.Listener::port).toList(), Map.of());
     }
 
-    /** The same for the ports of one address. Beyond {@link #LOCAL_PORTS}, the highest get none. */
-    public static Map<Integer, Integer> localPorts(Collection<Integer> listenerPorts) {
-        var ports = new TreeMap<Integer, Integer>();
+    /**
+     * The same for the ports of one address. Beyond {@link #LOCAL_PORTS}, the highest get none.
+     *
+     * @param previous the last result, whose ports stay, because connection tracking keeps sending flows to them
+     */
+    public static Map<Integer, Integer> localPorts(Collection<Integer> listenerPorts, Map<Integer, Integer> previous) {
+        var ports = new TreeMap<>(previous);
+        ports.keySet().retainAll(Set.copyOf(listenerPorts));
         var used = new HashSet<Integer>();
-        for (int port :
-                listenerPorts.stream().sorted().distinct().limit(LOCAL_PORTS).toList()) {
+        ports.values().forEach(local -> used.add(local - FIRST_LOCAL_PORT));
+        for (int port : listenerPorts.stream()
+                .sorted()
+                .distinct()
+                .filter(each -> !ports.containsKey(each))
+                .limit((long) LOCAL_PORTS - used.size())
+                .toList()) {
             int slot = port;
             while (!used.add(slot % LOCAL_PORTS)) {
                 slot++;

@@ -14,6 +14,7 @@ import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ec2.AddressHeadroom;
 import io.gantry.control.services.ecs.agent.CommandChannels;
@@ -69,7 +70,7 @@ public final class EcsModule implements ServiceModule {
     private final TaskCommands taskCommands = new TaskCommands();
 
     /** Starts the agent sessions. */
-    public EcsModule(NodeContext node, Settings settings, Authorizer authorizer) {
+    public EcsModule(NodeContext node, Settings settings, Authorizer authorizer, List<AcmeDomain> domains) {
         this.settings = settings;
         Replica replica = node.replica();
         CommandLog commands = node.commands();
@@ -102,7 +103,7 @@ public final class EcsModule implements ServiceModule {
                 node.waiting());
         Timers leader = loops.leader();
         scaling = ManagedScalingStep.loop(node);
-        balancers = new BalancerLoop(replica, commands, clock, leader);
+        balancers = new BalancerLoop(replica, commands, clock, leader, domains);
         var grace = new ReconnectGrace(replica, clock, leader);
         grace.start();
         controllers = new EcsControllers(

@@ -7,12 +7,14 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -28,6 +30,7 @@ public final class BalancerLoop implements Controller {
     private final CommandLog commands;
     private final Clock clock;
     private final Timers timers;
+    private final List<AcmeDomain> domains;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean leading;
     private volatile int level;
@@ -35,7 +38,8 @@ public final class BalancerLoop implements Controller {
     private State planned = State.EMPTY;
     private Timers.Timer periodic = () -> {};
 
-    public BalancerLoop(Replica replica, CommandLog commands, Clock clock, Timers timers) {
+    public BalancerLoop(Replica replica, CommandLog commands, Clock clock, Timers timers, List<AcmeDomain> domains) {
+        this.domains = domains;
         this.replica = replica;
         this.commands = commands;
         this.clock = clock;
@@ -88,7 +92,7 @@ public final class BalancerLoop implements Controller {
         State state = replica.state();
         level = state.level();
         var plan = new ArrayList<>(BalancerPlanner.plan(state, clock.nowMillis()));
-        plan.addAll(SharingPlanner.plan(planned, state, clock.nowMillis()));
+        plan.addAll(SharingPlanner.plan(planned, state, domains, clock.nowMillis()));
         plan.addAll(TargetHealthPlanner.plan(planned, state));
         planned = state;
         periodic.cancel();

@@ -41,7 +41,7 @@ final class SharedNames {
     private SharedNames() {}
 
     /** The names of the shared balancers, by ARN. */
-    static Map<String, Granted> grant(State root, List<Placement> shared) {
+    static Map<String, Granted> grant(State root, List<Placement> shared, DomainOwners domains) {
         var names = new SharedNames();
         BalancerNodes.placements(root).forEach(each -> names.owners.put(dnsName(root, each), each));
         var aliases = new HashMap<String, PublicAliases>();
@@ -64,7 +64,7 @@ final class SharedNames {
                 String rejection = result.names().size() > MAX_NAMES
                         ? "The name %s is not served, because a load balancer can have %d names"
                                 .formatted(name, MAX_NAMES)
-                        : names.claim(name, placement);
+                        : names.claimUnlessReserved(name, placement, domains);
                 if (rejection == null) {
                     result.names().add(name);
                 } else if (result.rejections().size() < MAX_REJECTIONS) {
@@ -101,6 +101,14 @@ final class SharedNames {
         claimed.remove("");
         claimed.remove(dnsName(root, placement));
         return claimed;
+    }
+
+    /** A name that a balancer has stays its own, whatever zone is created later. */
+    private @Nullable String claimUnlessReserved(String name, Placement claimant, DomainOwners domains) {
+        String account = owners.containsKey(name) ? null : domains.otherOwner(name, claimant.account());
+        return account == null
+                ? claim(name, claimant)
+                : "The name %s is in a domain of account %s".formatted(name, account);
     }
 
     /** Gives a balancer a name, or says why not. */

@@ -5,6 +5,7 @@ import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.control.services.ecs.agent.RegionChange;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerNodes;
@@ -23,7 +24,7 @@ final class SharingPlanner {
     private SharingPlanner() {}
 
     /** Names are examined only if what they derive from has changed since {@code planned}. */
-    static List<Command> plan(State planned, State root, long nowMillis) {
+    static List<Command> plan(State planned, State root, List<AcmeDomain> domains, long nowMillis) {
         if (root.level() < SharedBalancers.LEVEL) {
             return List.of();
         }
@@ -40,12 +41,15 @@ final class SharingPlanner {
                     && SharedBalancers.isEligible(balancer)
                     && hosts.sharing().stream().anyMatch(worker -> hosts.admits(worker, placement))) {
                 shared.add(placement);
-            } else if (root.get(SharedBalancers.TABLE, placement.balancerArn()) != null) {
+            } else if (root.get(SharedBalancers.TABLE, placement.balancerArn()) != null
+                    && !hosts.sharing().isEmpty()) {
+                // Without any such worker, a balancer keeps its names and ports until one joins.
                 commands.add(new SharedBalancers.Remove(placement.balancerArn()));
             }
         });
         boolean changed = !shared.isEmpty() && configChanged(planned, root);
-        Map<String, SharedNames.Granted> granted = changed ? SharedNames.grant(root, shared) : Map.of();
+        Map<String, SharedNames.Granted> granted =
+                changed ? SharedNames.grant(root, shared, new DomainOwners(root, domains)) : Map.of();
         for (Placement placement : shared) {
             String arn = placement.balancerArn();
             SharedBalancers.Row row = root.get(SharedBalancers.TABLE, arn);
@@ -87,6 +91,9 @@ final class SharingPlanner {
     /** Those of the workers that serve the balancer and stay; if there is none, of those that host it or may do so. */
     private static List<String> addresses(State root, BalancerHosts hosts, Placement placement) {
         State state = root.in(placement.region());
+        if (!SharedBalancers.hasAllPorts(state, placement.balancerArn())) {
+            return List.of();
+        }
         List<Worker> admitting = hosts.sharing().stream()
                 .filter(worker -> hosts.admits(worker, placement))
                 .toList();

@@ -49,7 +49,8 @@ public final class OrderLoop implements RegionLoop.Step {
     /** Takes the addresses on which workers serve HTTP challenges. */
     public static Controller controller(
             NodeContext node, @Nullable AcmeSettings settings, Function<State, List<BalancerAddress>> workers) {
-        var environment = new OrderStep.Environment(node, settings, workers, new AtomicReference<@Nullable URL>());
+        var environment = new OrderStep.Environment(
+                node, settings, workers, new AtomicReference<@Nullable URL>(), new OrderBudget());
         return new RegionLoop(
                 node,
                 new RegionLoop.Job(

@@ -52,7 +52,8 @@ final class OrderStep {
             NodeContext node,
             @Nullable AcmeSettings settings,
             Function<State, List<BalancerAddress>> workers,
-            AtomicReference<@Nullable URL> accountUrl) {}
+            AtomicReference<@Nullable URL> accountUrl,
+            OrderBudget budget) {}
 
     private final Environment environment;
     private final NodeContext node;
@@ -123,6 +124,9 @@ final class OrderStep {
             return stalled(String.valueOf(nameServer.getMessage()));
         } catch (AcmeException | AcmeProtocolException | AcmeLazyLoadingException failure) {
             return afterFailure(failure, session);
+        } catch (RuntimeException failure) {
+            log.atWarn().addKeyValue("certificate", row.id()).setCause(failure).log("a step of an ACME order failed");
+            return stalled("A step has failed, and the leader's log has the cause.");
         }
     }
 
@@ -145,6 +149,9 @@ final class OrderStep {
         ValidationPlanner.Plan plan = planner(settings).plan(order());
         if (plan.problem() != null) {
             return stalled(plan.problem());
+        }
+        if (!region.account().equals(home().account()) && !environment.budget().take(region.account(), now())) {
+            return stalled(OrderBudget.EXCEEDED);
         }
         row = store().save(row, order().checked(plan.dnsNames(), now()));
         logIn(settings, session);
@@ -222,10 +229,12 @@ final class OrderStep {
     }
 
     private void logIn(AcmeSettings settings, AcmeSession session) throws AcmeException {
-        AccountRegion home =
-                Check.present(node.replica().state().realm(), "realm").home();
-        var key = OrderStore.of(node, home).accountKey(settings.directory());
+        var key = OrderStore.of(node, home()).accountKey(settings.directory());
         environment.accountUrl().set(session.logIn(key, environment.accountUrl().get()));
+    }
+
+    private AccountRegion home() {
+        return Check.present(node.replica().state().realm(), "realm").home();
     }
 
     private ValidationPlanner planner(AcmeSettings settings) {

@@ -14,9 +14,13 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
@@ -64,6 +68,7 @@ public final class SharedBalancers {
     public static final Table<String, Row> TABLE =
             Table.of("elb.sharedBalancers", Row.class, Row::balancerArn, Table.Scope.INSTALLATION);
 
+    private static final int MAX_CHECKED_PORTS = 3;
     private static final String POOL_ID = "pool";
     public static final Table<String, Pool> POOL =
             Table.of("elb.sharedAddresses", Pool.class, _ -> POOL_ID, Table.Scope.INSTALLATION);
@@ -138,17 +143,31 @@ public final class SharedBalancers {
         return new SharedPort(listener.port(), Protocol.valueOf(listener.protocolAsString()));
     }
 
-    /** Rejects a listener that moves to a port which its balancer cannot get. */
+    /** Rejects a listener that moves to a port which its balancer cannot get, unless that has an address of its own. */
     static @Nullable Rejected validate(View view, Listener listener) {
         var balancer = ElbState.BALANCERS.find(view, listener.loadBalancerArn());
         var old = ElbState.LISTENERS.find(view, listener.listenerArn());
         String conflict = balancer == null
                         || !isEligible(balancer)
                         || view.get(TABLE, balancer.id()) == null
+                        || hasOwnAddress(view, balancer.id())
                         || (old != null && port(old.model().listener()).equals(port(listener)))
                 ? null
                 : conflict(view, listener);
         return conflict == null ? null : new Rejected("InvalidConfigurationRequest", conflict);
+    }
+
+    private static boolean hasOwnAddress(View view, String balancerArn) {
+        Placement placement = view.get(BalancerNodes.PLACEMENTS, balancerArn);
+        return placement != null && BalancerAddresses.ranges(view).stream().anyMatch(placement::isIn);
+    }
+
+    /**
+     * Whether a balancer has the ports of all its listeners. Otherwise its names must not lead to the workers'
+     * addresses.
+     */
+    public static boolean hasAllPorts(View view, String balancerArn) {
+        return listeners(view, balancerArn).allMatch(each -> conflict(view, each) == null);
     }
 
     /** Why a listener cannot be served on the workers' addresses; null if it can. */
@@ -158,7 +177,7 @@ public final class SharedBalancers {
         if (own != null && own.ports().contains(port)) {
             return null;
         } else if (isReserved(port.number())) {
-            return "Port %d of the workers' balancer-addresses is reserved for SSH and Gantry itself. Choose another port"
+            return "Port %d of the workers' balancer-addresses is reserved for SSH, DNS and Gantry itself. Choose another port"
                     .formatted(port.number());
         }
         String account = Check.present(view.realm(), "realm").account();
@@ -175,7 +194,7 @@ public final class SharedBalancers {
 
     /** A listener could take one of these while its program restarts. */
     private static boolean isReserved(int port) {
-        return port == 22 || (port >= 8700 && port <= 8704) || port >= 61_000;
+        return port == 22 || port == 53 || (port >= 8700 && port <= 8704) || port >= 61_000;
     }
 
     /** Names a balancer to an account, which learns only the account of a foreign one. */
@@ -186,7 +205,7 @@ public final class SharedBalancers {
     /** What a balancer claims on the workers' addresses, and does not get. */
     static List<String> problems(View view, String balancerArn) {
         Row row = view.get(TABLE, balancerArn);
-        return row == null
+        return row == null || pool(view).addresses().isEmpty()
                 ? List.of()
                 : Stream.concat(
                                 listeners(view, balancerArn).flatMap(each -> Stream.ofNullable(conflict(view, each))),
@@ -195,22 +214,38 @@ public final class SharedBalancers {
     }
 
     /**
-     * How name servers check each address that a name resolves to. A port with names is checked without reaching a
+     * How name servers check the addresses that names resolve to. A port with names is checked without reaching a
      * target.
      */
     public static List<DnsConfig.Check> checks(View view) {
-        var checks = new TreeMap<String, DnsConfig.Check>();
-        for (boolean named : List.of(true, false)) {
-            view.get(TABLE)
-                    .forEach((_, row) -> row.ports().stream()
-                            .filter(port -> port.usesTcp() && port.carriesNames() == named)
-                            .limit(1)
-                            .forEach(port -> row.addresses().stream()
-                                    .map(BalancerAddress::parse)
-                                    .forEach(each -> checks.putIfAbsent(
-                                            each.published(),
-                                            new DnsConfig.Check(each.published(), each.local(), port.number())))));
+        var ports = new HashMap<String, Set<SharedPort>>();
+        view.get(TABLE)
+                .forEach((_, row) -> row.addresses()
+                        .forEach(address -> ports.computeIfAbsent(address, _ -> new HashSet<>())
+                                .addAll(row.ports())));
+        List<BalancerAddress> addresses =
+                ports.keySet().stream().sorted().map(BalancerAddress::parse).toList();
+        var checks = new ArrayList<DnsConfig.Check>();
+        for (BalancerAddress address : addresses) {
+            Set<SharedPort> served = ports.getOrDefault(address.toString(), Set.of());
+            boolean named = served.stream().anyMatch(SharedPort::carriesNames);
+            // Many routers do not translate a public address for their own network. But machines in different networks
+            // may have equal local ones.
+            boolean unique = addresses.stream()
+                            .filter(each -> each.local().equals(address.local()))
+                            .count()
+                    == 1;
+            served.stream()
+                    .filter(port -> port.usesTcp() && port.carriesNames() == named)
+                    .map(SharedPort::number)
+                    .distinct()
+                    .sorted(Comparator.comparing((Integer port) -> port != 443 && port != 80)
+                            .thenComparing(Comparator.naturalOrder()))
+                    .limit(MAX_CHECKED_PORTS)
+                    .forEach(port -> Stream.of(address.published(), unique ? address.local() : address.published())
+                            .distinct()
+                            .forEach(target -> checks.add(new DnsConfig.Check(address.published(), target, port))));
         }
-        return List.copyOf(checks.values());
+        return checks;
     }
 }

@@ -103,13 +103,17 @@ public final class ZoneRenderer {
     /** The zones of an authoritative listener. The home account's has all balancers. */
     public List<RenderedZone> published(String listenerAddress) {
         // With all name servers, a resolver that has cached their addresses survives the loss of one.
-        List<String> servers = SharedBalancers.pool(root).nameServers();
+        List<String> servers = isHome() ? SharedBalancers.pool(root).nameServers() : List.of();
         return new ZoneRenderer(root, account, sources, true)
                 .published(servers.isEmpty() ? List.of(listenerAddress) : servers);
     }
 
+    private boolean isHome() {
+        return Check.present(root.realm(), "realm").account().equals(account);
+    }
+
     private List<RenderedZone> published(List<String> nameServers) {
-        boolean home = Check.present(root.realm(), "realm").account().equals(account);
+        boolean home = isHome();
         Map<String, Draft> rendered = withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
         root.everywhere()
                 .filter(region ->

@@ -15,6 +15,7 @@ import io.gantry.control.admin.DnsRecords;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.control.services.ecs.agent.NetworkRenderer;
 import io.gantry.control.services.ecs.agent.WorkerStates;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -261,19 +262,14 @@ final class SharedBalancersTest {
         LoadBalancer plain = create("application");
         LoadBalancer internal = create(TestNode.ACCOUNT, "application", "internal", "ipv4");
         listen(shop, "HTTP", 80);
-        var route53 = node.client(Route53Client.builder());
-        String zone = route53.createHostedZone(r -> r.name("shop.test").callerReference("one"))
-                .hostedZone()
-                .id();
-        for (ResourceRecordSet set : List.of(
+        zone(
+                TestNode.ACCOUNT,
+                "shop.test",
                 alias("shop.test", "A", shop),
                 alias("shop.test", "AAAA", shop),
                 alias("*.cdn.shop.test", "A", shop),
                 cname("www.shop.test", "shop.test"),
-                cname("plain.shop.test", plain.dnsName()))) {
-            route53.changeResourceRecordSets(r -> r.hostedZoneId(zone)
-                    .changeBatch(b -> b.changes(c -> c.action("CREATE").resourceRecordSet(set))));
-        }
+                cname("plain.shop.test", plain.dnsName()));
         tag(shop, "Elsewhere.test.  .wild.test not/a/name");
         pass(1);
 
@@ -297,12 +293,47 @@ final class SharedBalancersTest {
         assertThat(resolve("plain.shop.test", "AAAA")).isEmpty();
         assertThat(resolve("gantry-ns3.shop.test", "A")).containsExactly("192.0.2.1", "192.0.2.2");
         assertThat(sentTo(workers.getFirst()).dns().checks())
-                .hasSize(4)
+                .hasSize(5)
                 .contains(new DnsConfig.Check("192.0.2.1", "10.0.0.1", 80));
 
         report(placement(shop), placement(shop).nodeOn(workers.getLast()), "port in use");
         pass(1);
         assertThat(resolve("shop.test", "A")).containsExactly("192.0.2.1", "192.0.2.2");
+    }
+
+    private void zone(String account, String name, ResourceRecordSet... sets) {
+        var route53 = node.client(Route53Client.builder(), "us-east-1", account);
+        String zone = route53.createHostedZone(r -> r.name(name).callerReference(name))
+                .hostedZone()
+                .id();
+        for (ResourceRecordSet set : sets) {
+            route53.changeResourceRecordSets(r -> r.hostedZoneId(zone)
+                    .changeBatch(b -> b.changes(c -> c.action("CREATE").resourceRecordSet(set))));
+        }
+        pass(1);
+    }
+
+    @Test
+    void aHostedZoneReservesItsNamesForItsAccount() {
+        worker("192.0.2.1", FargatePool.ATTRIBUTE, "containers", FargatePool.ACCOUNT_ATTRIBUTE + OTHER, "true");
+        LoadBalancer foreign = create(OTHER, "application", "internet-facing", "ipv4");
+        LoadBalancer shop = create("application");
+        zone(TestNode.ACCOUNT, "eu.shop.test");
+        zone(OTHER, "eu.shop.test", alias("pay.eu.shop.test", "A", foreign));
+        zone(OTHER, "blog.test", alias("own.blog.test", "A", foreign));
+
+        tag(foreign, ".shop.test www.eu.shop.test us.shop.test");
+        tag(shop, "www.eu.shop.test www.blog.test own.blog.test");
+
+        assertThat(names(foreign)).containsExactly(foreign.dnsName(), "own.blog.test", "us.shop.test");
+        assertThat(reason(foreign)).contains("pay.eu.shop.test is in a domain of account " + TestNode.ACCOUNT);
+        assertThat(names(shop)).containsExactly(shop.dnsName(), "www.blog.test", "www.eu.shop.test");
+        var assigned = new DomainOwners(
+                node.log.state(),
+                List.of(new AcmeDomain(null, "corp.test"), new AcmeDomain(OTHER, "app.eu.shop.test")));
+        assertThat(assigned.otherOwner("www.corp.test", OTHER)).isEqualTo(TestNode.ACCOUNT);
+        assertThat(assigned.otherOwner("*.app.eu.shop.test", OTHER)).isNull();
+        assertThat(assigned.otherOwner("app.eu.shop.test", TestNode.ACCOUNT)).isEqualTo(OTHER);
     }
 
     private static ResourceRecordSet alias(String name, String type, LoadBalancer balancer) {
@@ -391,10 +422,12 @@ final class SharedBalancersTest {
 
     @Test
     void balancersOfARangeKeepTheirAddressesWhenAWorkerSharesItsOwn() {
-        WorkerId lan = worker("", BalancerNode.RANGE_ATTRIBUTE, "10.9.0.224/28");
+        WorkerId lan =
+                worker("", BalancerNode.RANGE_ATTRIBUTE, "10.9.0.224/28", DnsConfig.LISTENER_ATTRIBUTE, "10.9.0.1:53");
         List<LoadBalancer> balancers = List.of(create("network"), create("network"));
-        balancers.forEach(each -> listen(each, "TCP", 5432));
+        listen(balancers.getFirst(), "TCP", 5432);
         WorkerId edge = worker("192.0.2.1");
+        listen(balancers.getLast(), "TCP", 5432);
         pass(1);
 
         for (LoadBalancer each : balancers) {
@@ -411,5 +444,13 @@ final class SharedBalancersTest {
                 .singleElement()
                 .asString()
                 .contains("Port 5432");
+        zone(
+                TestNode.ACCOUNT,
+                "db.test",
+                alias("one.db.test", "A", balancers.getFirst()),
+                alias("two.db.test", "A", balancers.getLast()));
+        assertThat(resolve("one.db.test", "A")).containsExactly("192.0.2.1");
+        assertThat(resolve("two.db.test", "A"))
+                .containsExactly(balancers.getLast().dnsName());
     }
 }
