@@ -13,14 +13,6 @@ import java.util.Set;
 
 /** Runs the blocks of "From three servers to HTTPS", each on the host that its first line names. */
 final class HttpsGuide {
-    /** Keeps the variables of one block for the next. */
-    private static final String SHELL = """
-            set -o pipefail
-            [ ! -f variables ] || . ./variables
-            %s
-            export -p >variables.$$ && mv variables.$$ variables
-            """;
-
     private final List<Step> steps = Page.steps(Path.of("../docs/start/https.md"));
     private final Set<Step> remaining = new LinkedHashSet<>(steps);
     private final Map<String, String> replacements = new HashMap<>();
@@ -47,7 +39,13 @@ final class HttpsGuide {
                         .filter(each -> place.equals("# On " + each.address))
                         .findFirst()
                         .orElseThrow();
-        String output = host.shell(SHELL.formatted(commands(step)));
+        // The file keeps the variables of one block for the next.
+        String output = host.shell("""
+                set -o pipefail
+                [ ! -f variables ] || . ./variables
+                %s
+                export -p >variables.$$ && mv variables.$$ variables
+                """.formatted(commands(step)));
         if (!step.output().isEmpty()) {
             assertThat(output + '\n').as(step.commands()).matches(step.outputPattern());
         }

@@ -12,38 +12,19 @@ import java.time.Duration;
  * registrars and DNS providers; and an ACME authority, Pebble, which validates every order.
  */
 final class PublicServices {
-    static final Duration CERTIFICATE_LIFETIME = Duration.ofMinutes(3);
+    private static final Duration CERTIFICATE_LIFETIME = Duration.ofMinutes(3);
 
-    private static final String UNBOUND = """
-            server:
-              interface: %s
-              access-control: 0.0.0.0/0 allow
-              username: ""
-              chroot: ""
-              directory: "%s"
-              pidfile: "unbound.pid"
-              use-syslog: no
-              module-config: "iterator"
-            auth-zone:
-              name: "."
-              zonefile: "root.zone"
-              for-downstream: no
-            """;
     private static final String ROOT_ZONE = """
             $TTL 300
             . SOA root. admin.root. 1 3600 600 86400 5
             . NS root.
-            """;
-    private static final String PEBBLE = """
-            {"pebble": {"listenAddress": "%s:14000", "managementListenAddress": "%<s:15000", "httpPort": 80,
-             "certificate": "directory.pem", "privateKey": "directory.key", "certificateValidityPeriod": %d}}
             """;
 
     private final Host host;
 
     PublicServices(Host host) throws IOException {
         this.host = host;
-        Files.writeString(host.directory.resolve("unbound.conf"), UNBOUND.formatted(host.address, host.directory));
+        Files.writeString(host.directory.resolve("unbound.conf"), unboundConfig());
         Files.writeString(host.directory.resolve("root.zone"), ROOT_ZONE);
         host.start(
                 "unbound",
@@ -51,9 +32,7 @@ final class PublicServices {
                 "-d",
                 "-c",
                 host.directory.resolve("unbound.conf").toString());
-        Files.writeString(
-                host.directory.resolve("pebble.json"),
-                PEBBLE.formatted(host.address, CERTIFICATE_LIFETIME.toSeconds()));
+        Files.writeString(host.directory.resolve("pebble.json"), pebbleConfig());
         host.shell(
                 "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble -addext subjectAltName=IP:%s -keyout directory.key -out directory.pem"
                         .formatted(host.address));
@@ -70,6 +49,31 @@ final class PublicServices {
         host.shell(
                 "curl -fsS --retry 30 --retry-delay 1 --retry-connrefused --cacert directory.pem -o %s https://%s:15000/roots/0"
                         .formatted(root().getFileName(), host.address));
+    }
+
+    private String unboundConfig() {
+        return """
+                server:
+                  interface: %s
+                  access-control: 0.0.0.0/0 allow
+                  username: ""
+                  chroot: ""
+                  directory: "%s"
+                  pidfile: "unbound.pid"
+                  use-syslog: no
+                  module-config: "iterator"
+                auth-zone:
+                  name: "."
+                  zonefile: "root.zone"
+                  for-downstream: no
+                """.formatted(host.address, host.directory);
+    }
+
+    private String pebbleConfig() {
+        return """
+                {"pebble": {"listenAddress": "%s:14000", "managementListenAddress": "%<s:15000", "httpPort": 80,
+                 "certificate": "directory.pem", "privateKey": "directory.key", "certificateValidityPeriod": %d}}
+                """.formatted(host.address, CERTIFICATE_LIFETIME.toSeconds());
     }
 
     /** The arguments of {@code --acme-directory} that name Pebble and trust its server. */
