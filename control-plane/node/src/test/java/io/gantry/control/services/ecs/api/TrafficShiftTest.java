@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
@@ -176,5 +177,25 @@ class TrafficShiftTest extends BalancedFixture {
         redeploy();
         assertThat(watch(200).getLast()).containsExactly(0, 100);
         assertThat(weights(rule)).containsExactly(0, 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void deploymentsDuringTheBakeTimeLeaveProductionWithTheNewRevision(int count) {
+        serveWith(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(2));
+        redeploy();
+        assertThat(watch(60)).endsWith(List.of(0, 100));
+        List<TargetRow> baking = targets(HEALTHY).stream()
+                .filter(target -> target.groupArn().equals(GREEN))
+                .toList();
+
+        for (int i = 0; i < count; i++) {
+            redeploy();
+            pass(1);
+        }
+
+        assertThat(weights(PRODUCTION)).containsExactly(0, 100);
+        assertThat(watch(120)).containsExactly(List.of(0, 100), List.of(100, 0));
+        assertThat(targets(HEALTHY)).hasSize(4).containsAll(baking);
     }
 }

@@ -10,7 +10,9 @@ import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment.Status;
+import io.gantry.control.services.ecs.core.state.ServiceRevision;
 import io.gantry.control.services.ecs.core.state.Staging;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,7 @@ final class StageEdits {
         }
         List<Deployment> others = service.deployments().stream().skip(1).toList();
         long blue = edit.before.level() >= 2
-                ? healthiest(service, others)
+                ? serving(service, others)
                 : others.stream()
                         .map(Deployment::number)
                         .filter(number -> number == service.course().completed())
@@ -49,6 +51,23 @@ final class StageEdits {
         edit.due(Stages.MAX_DEPLOYMENT_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         edit.due(Stages.MAX_STAGE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         return Stages.begin(blue, others.size() > 1, edit.nowMillis);
+    }
+
+    /** The revision that the last deployment has left most production traffic with, unless that has no healthy task. */
+    private long serving(Service service, List<Deployment> others) {
+        long latest = others.stream()
+                .max(Comparator.comparingLong(Deployment::createdAtMillis))
+                .map(Deployment::number)
+                .orElse(0L);
+        ServiceDeployment row = edit.serviceDeploymentRows()
+                .get(ServiceDeployment.Key.of(new ServiceRevision.Key(service.key(), latest)));
+        Staging staging = row == null ? null : row.staging();
+        Deployment serving = staging == null || edit.before.level() < 4
+                ? null
+                : service.deployment(staging.production() > 50 ? latest : staging.blue());
+        return serving != null && edit.services().serviceTasks(service).healthyOf(serving) > 0
+                ? serving.number()
+                : healthiest(service, others);
     }
 
     private long healthiest(Service service, List<Deployment> others) {
