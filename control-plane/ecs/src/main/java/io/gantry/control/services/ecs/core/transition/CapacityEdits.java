@@ -219,6 +219,7 @@ final class CapacityEdits {
     boolean isUsable(String cluster, Provision provision) {
         String provider = provision.provider();
         return provider == null
+                || (edit.tx.level() >= 4 && Capacity.isFargate(provider))
                 || edit.cluster(cluster).spec().capacityProviders().contains(provider);
     }
 
