@@ -8,6 +8,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
+import io.gantry.control.services.ecs.api.service.Services;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.dryrun.DryRun;
 import io.gantry.control.services.ecs.core.dryrun.DryRun.Step;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
+import software.amazon.awssdk.services.ecs.model.EcsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -77,12 +79,21 @@ public record PlanCall(Replica replica, IdSource ids, DrainReport drains) implem
         TaskDefinitionKey wanted = given.isEmpty() ? running : definition(subjects.state(), given);
         boolean deploys =
                 !wanted.equals(running) || request.path("forceNewDeployment").asBoolean(false);
+        var spec = service.spec().toBuilder()
+                .deploymentConfiguration(configuration(service, request))
+                .build();
+        TaskDefinitionRow row = subjects.state().taskDefinitions().get(wanted);
+        if (row != null && (deploys || request.has("strategy"))) {
+            try {
+                Services.validateEndpoints(subjects.state(), spec, row.definition());
+            } catch (EcsException rejected) {
+                throw OperatorRefused.invalid(rejected.rawMessage());
+            }
+        }
         return new ServiceCommand.UpdateService(
                 service.key(),
                 service.version(),
-                service.spec().toBuilder()
-                        .deploymentConfiguration(configuration(service, request))
-                        .build(),
+                spec,
                 number(request, "desiredCount", service.desiredCount(), MOST_TASKS),
                 wanted,
                 deploys ? ids.deployment() : 0);

@@ -30,22 +30,25 @@ final class WhyRollout {
         if (!service.active()) {
             return lines;
         }
+        lines.addAll(failures(state, service));
+        lines.addAll(unhealthy(state, service));
+        lines.addAll(targets(state, service));
         for (Deployment each : service.deployments()) {
             if (each.stalled()) {
                 lines.add("Deployment %s starts no more tasks: %s".formatted(each.id(), each.rolloutReason()));
             } else if (each.notBeforeMillis() > state.nowMillis()) {
-                lines.add("Deployment %s starts its next task in %d s, as %d in a row failed to start."
+                lines.add("Deployment %s starts its next task in %d s%s."
                         .formatted(
                                 each.id(),
                                 Math.ceilDiv(each.notBeforeMillis() - state.nowMillis(), 1_000),
-                                each.failedToStart()));
+                                each.failedToStart() == 0
+                                        ? ""
+                                        : ", as %d in a row failed to start".formatted(each.failedToStart())));
             }
         }
         lines.addAll(stage(state, service));
         lanes.forEach(lane -> RolloutBlockers.all(state, lane).forEach(each -> lines.add(service.message(each))));
-        lines.addAll(targets(state, service));
-        lines.addAll(unhealthy(state, service));
-        lines.addAll(failures(state, service));
+
         return lines;
     }
 
@@ -69,11 +72,22 @@ final class WhyRollout {
 
     /** Why the service's latest failed task stopped; empty if none is known. */
     static String latestFailure(ClusterState state, Service service) {
-        return state.tasksOf(service.key())
-                .filter(task -> !task.alive() && cause(task) != null)
+        return failedTasks(state, service)
                 .max(Comparator.comparingLong(task -> task.times().stoppedAt()))
                 .map(WhyRollout::cause)
                 .orElse("");
+    }
+
+    /** Leaves out those of a deployment that has ended, once a newer one has begun. */
+    private static Stream<Task> failedTasks(ClusterState state, Service service) {
+        long newestMillis = service.deployments().stream()
+                .mapToLong(Deployment::createdAtMillis)
+                .max()
+                .orElse(0);
+        return state.tasksOf(service.key())
+                .filter(task -> !task.alive() && cause(task) != null)
+                .filter(task ->
+                        task.times().createdAt() > newestMillis || service.deployment(task.deployment()) != null);
     }
 
     /** Null unless the task has a target that is not healthy. */
@@ -112,9 +126,7 @@ final class WhyRollout {
 
     /** Stopped tasks that ended by themselves or failed their checks, by cause, latest first. */
     private static List<String> failures(ClusterState state, Service service) {
-        return state
-                .tasksOf(service.key())
-                .filter(task -> !task.alive() && cause(task) != null)
+        return failedTasks(state, service)
                 .sorted(Comparator.comparingLong((Task task) -> task.times().stoppedAt())
                         .reversed())
                 .collect(Collectors.groupingBy(

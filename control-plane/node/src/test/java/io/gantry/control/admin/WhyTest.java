@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.services.ecs.core.CoreFixture;
@@ -21,7 +22,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -86,6 +89,10 @@ class WhyTest {
         }
         assertThat(why("web").path("lines").toString())
                 .contains("5 tasks of deployment", "after 2 s", "main exited with code 1");
+        assertThat(why("web").path("causes").get(0).asString()).contains("code 1");
+
+        fixture.updateService(app, 1, true);
+        assertThat(why("web").path("lines").toString()).doesNotContain("code 1");
     }
 
     @Test
@@ -195,6 +202,35 @@ class WhyTest {
                         .put("taskDefinition", "none:7")))
                 .isInstanceOf(OperatorRefused.class)
                 .hasMessageContaining("no active task definition");
+    }
+
+    @Test
+    void aServiceWithAStrategyOfFargateNeedsNoProviderInItsCluster() {
+        fixture.apply(new Command.RaiseLevel(4));
+        var fargate = CapacityProviderStrategyItem.builder()
+                .capacityProvider("FARGATE")
+                .weight(1)
+                .build();
+        fixture.worker(4096, 4096, Map.of());
+        fixture.createService(app, 1, spec -> spec.capacityProviderStrategy(fargate), CoreFixture.WEB);
+        fixture.apply(Reconciler.next(fixture.state(), fixture.service(), fixture.ids, fixture.random));
+        assertThat(fixture.state().aliveOf(CoreFixture.WEB)).hasSize(1);
+    }
+
+    @Test
+    void aPlanFailsIfTheDefinitionLacksWhatTheBalancerNeeds() {
+        fixture.apply(new Command.RaiseLevel(4));
+        var balancer = LoadBalancer.builder()
+                .targetGroupArn("group")
+                .containerName("main")
+                .containerPort(80)
+                .build();
+        fixture.createService(app, 0, spec -> spec.loadBalancers(balancer), CoreFixture.WEB);
+        assertThatThrownBy(() -> foresee(ask().put("action", "update-service")
+                        .put("service", "web")
+                        .put("forceNewDeployment", true)))
+                .isInstanceOf(OperatorRefused.class)
+                .hasMessageContaining("port 80");
     }
 
     /** A node whose state is that of a fixture. */

@@ -49,6 +49,7 @@ import software.amazon.awssdk.services.ecs.model.ListServicesResponse;
 import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.ServiceField;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
@@ -219,9 +220,7 @@ public final class Services {
                 || Boolean.TRUE.equals(request.forceNewDeployment());
         // A service whose target group is gone can still be scaled in.
         if (row != null && (deploys || request.deploymentConfiguration() != null)) {
-            LoadBalancerRules.validate(state, spec, row.definition());
-            ServiceConnectRules.validate(spec, row.definition(), state.level());
-            RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
+            validateEndpoints(state, spec, row.definition());
         }
         return new ServiceCommand.UpdateService(
                 key,
@@ -230,6 +229,14 @@ public final class Services {
                 Objects.requireNonNullElse(request.desiredCount(), service.desiredCount()),
                 wanted,
                 deploys ? context.ids().deployment() : 0);
+    }
+
+    /** Validates that a definition has the ports which a service's balancers, registries and Service Connect need. */
+    public static void validateEndpoints(
+            ClusterState state, software.amazon.awssdk.services.ecs.model.Service spec, TaskDefinition definition) {
+        LoadBalancerRules.validate(state, spec, definition);
+        ServiceConnectRules.validate(spec, definition, state.level());
+        RegistryRules.validate(state, spec.serviceRegistries(), definition);
     }
 
     static Service active(ClusterState state, ServiceKey key) {
