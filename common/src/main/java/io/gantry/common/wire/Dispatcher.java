@@ -245,7 +245,7 @@ public final class Dispatcher {
                 identity = identity == null ? authentication.authenticate(request) : identity;
                 body = inflated();
             }
-            Call found = protocol.call(request, body, directory);
+            Call found = find(body);
             call = found;
             operation = found.api() == null ? null : found.api().operation(found.operation());
             if (operation != null && operation.open()) {
@@ -259,6 +259,27 @@ public final class Dispatcher {
             }
             output = answer;
             return protocol.reply(request, found, id, answer);
+        }
+
+        private Call find(byte[] body) {
+            try {
+                Call found = protocol.call(request, body, directory);
+                if (found.api() == null) {
+                    rejectUnserved();
+                }
+                return found;
+            } catch (WireException malformed) {
+                rejectUnserved();
+                throw malformed;
+            }
+        }
+
+        private void rejectUnserved() {
+            String service = directory.unserved(request);
+            if (service != null) {
+                throw new WireException(
+                        Kind.UNKNOWN_OPERATION, "Gantry does not serve the AWS service '%s'.".formatted(service));
+            }
         }
 
         private SdkPojo run(Call found, Identity identity) {

@@ -56,6 +56,16 @@ sealed interface Protocol
             return directory;
         }
 
+        /** The service for which a request is signed, if that is not served; otherwise null. */
+        @Nullable String unserved(HttpRequest request) {
+            String name = Claim.signingName(request);
+            return name.matches("[a-z0-9.-]{1,64}")
+                            && byModels.values().stream()
+                                    .noneMatch(api -> api.signingName().equals(name))
+                    ? name
+                    : null;
+        }
+
         private void add(Api api) {
             api.models().forEach(models -> byModels.put(models, api));
             if (api.isRest()) {
@@ -83,7 +93,12 @@ sealed interface Protocol
         if (type.toLowerCase(Locale.ROOT).startsWith("application/x-amz-json")) {
             return JsonProtocol.INSTANCE;
         }
-        return request.path().startsWith("/service/") ? CborProtocol.INSTANCE : QueryProtocol.INSTANCE;
+        if (request.path().startsWith("/service/")) {
+            return CborProtocol.INSTANCE;
+        }
+        // The query protocol has no paths. CloudFront is the only other service with XML that is not served.
+        String unserved = request.path().equals("/") ? null : directory.unserved(request);
+        return unserved == null || unserved.equals("cloudfront") ? QueryProtocol.INSTANCE : JsonProtocol.INSTANCE;
     }
 
     /** Throws a {@link WireException} for requests that do not say what they want. */

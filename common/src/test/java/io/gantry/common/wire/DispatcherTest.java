@@ -496,4 +496,23 @@ class DispatcherTest {
     private static String text(HttpReply reply) {
         return new String(reply.body(), StandardCharsets.UTF_8);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "eks, GET, /clusters, {",
+        "guardduty, POST, /detector, {",
+        "cloudfront, GET, /2020-05-31/distribution, <",
+        "redshift, POST, /, <"
+    })
+    void aServiceThatIsNotServedIsNamedInItsOwnProtocol(String service, String method, String path, String start) {
+        var headers = Map.of(
+                "x-amz-date",
+                "20270101T000000Z",
+                "authorization",
+                "AWS4-HMAC-SHA256 Credential=key/20270101/us-east-1/%s/aws4_request, SignedHeaders=host, Signature=%s"
+                        .formatted(service, "0".repeat(64)));
+        HttpReply reply =
+                dispatcher.dispatch(new HttpRequest(method, path, null, headers::get, new byte[0], "127.0.0.1", false));
+        assertThat(text(reply)).startsWith(start).contains("does not serve the AWS service", service);
+    }
 }
