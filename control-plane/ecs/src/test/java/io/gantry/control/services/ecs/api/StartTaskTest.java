@@ -117,7 +117,7 @@ class StartTaskTest {
         refused("Container Instances cannot be empty", r -> r.startedBy("me"));
         refused("more than 10", r -> r.containerInstances(Collections.nCopies(11, arn)));
         refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a".repeat(37)));
-        refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a b"));
+        refused("'startedBy'", r -> r.containerInstances(arn).startedBy("a\nb"));
         refused("'group'", r -> r.containerInstances(arn).group("service:web"));
         refused("'propagateTags'", r -> r.containerInstances(arn).propagateTags(PropagateTags.SERVICE));
         refused("containerInstanceId length", r -> r.containerInstances("short"));

@@ -402,8 +402,22 @@ class TasksTest {
                 "Invalid placement strategy",
                 r -> r.placementStrategy(p -> p.type("binpack").field("disk")));
         refused("Invalid placement strategy", r -> r.placementStrategy(p -> p.type("spread")));
-        refused("startedBy", r -> r.startedBy("a b"));
+        refused("startedBy", r -> r.startedBy("a\nb"));
         refused("'group'", r -> r.group("service:web"));
+    }
+
+    @Test
+    void startedByIsFreeText() {
+        fixture.worker("demo");
+        String arn = run(r -> r.startedBy("Release Tool jobs@example.com"))
+                .tasks()
+                .getFirst()
+                .taskArn();
+        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("Release Tool jobs@example.com"))
+                        .taskArns())
+                .containsExactly(arn);
+        assertThat(ecs.listTasks(r -> r.cluster("demo").startedBy("Release")).taskArns())
+                .isEmpty();
     }
 
     @Test

@@ -30,7 +30,9 @@ final class RunTaskRules {
     private static final int MAX_TASKS = 10;
     private static final int MAX_GROUP_LENGTH = 255;
     private static final int MAX_REFERENCE_ID_LENGTH = 1_024;
-    private static final Pattern STARTED_BY = Pattern.compile("[A-Za-z0-9/_-]{0,128}");
+
+    /** AWS documents fewer characters, but tools that work there send spaces, dots and at signs. */
+    private static final Pattern STARTED_BY = Pattern.compile("\\P{Cc}{0,128}");
 
     private RunTaskRules() {}
 
@@ -56,8 +58,7 @@ final class RunTaskRules {
         }
         if (request.startedBy() != null
                 && !STARTED_BY.matcher(request.startedBy()).matches()) {
-            throw ApiErrors.invalid(
-                    "'startedBy' can have up to 128 letters, numbers, hyphens, forward slashes and" + " underscores.");
+            throw ApiErrors.invalid("'startedBy' can have up to 128 characters, and no control characters.");
         }
         if (request.referenceId() != null && request.referenceId().length() > MAX_REFERENCE_ID_LENGTH) {
             throw ApiErrors.invalid("'referenceId' can have up to 1024 characters.");
