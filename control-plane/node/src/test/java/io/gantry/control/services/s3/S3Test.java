@@ -396,4 +396,17 @@ class S3Test {
                 "AccessDenied",
                 () -> reader.read(new Identity(OTHER, TestNode.REGION, ""), BUCKET, "copy", null, 100));
     }
+
+    @Test
+    void copyingTheCurrentVersionByItsIdRestoresIt() {
+        enableVersioning();
+        String version = put("k", "one").versionId();
+        s3.copyObject(r -> r.sourceBucket(BUCKET)
+                .sourceKey("k")
+                .sourceVersionId(version)
+                .destinationBucket(BUCKET)
+                .destinationKey("k"));
+        assertThat(s3.listObjectVersions(r -> r.bucket(BUCKET)).versions()).hasSize(2);
+        assertThat(get(s3, "k")).isEqualTo("one");
+    }
 }

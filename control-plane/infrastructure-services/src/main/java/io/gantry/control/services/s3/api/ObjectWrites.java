@@ -49,8 +49,9 @@ final class ObjectWrites {
         ObjectAttributes given = Attributes.of(call, request, request.metadata());
         ObjectAttributes original = source.version().attributes();
         boolean replace = request.metadataDirective() == MetadataDirective.REPLACE;
-        boolean itself = source.version()
-                .equals(ObjectRow.find(call.state(), call.bucket().name(), key, null));
+        boolean itself = source.requestedVersionId() == null
+                && source.version()
+                        .equals(ObjectRow.find(call.state(), call.bucket().name(), key, null));
         Errors.require(
                 !itself
                         || replace
