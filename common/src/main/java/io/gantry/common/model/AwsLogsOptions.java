@@ -80,6 +80,10 @@ public record AwsLogsOptions(
 
     /** The name of a container's log stream; without a prefix, ECS uses the container's id. */
     public String stream(String containerName, String taskArn, String runtimeId) {
+        return stream(streamPrefix, containerName, taskArn, runtimeId);
+    }
+
+    public static String stream(@Nullable String streamPrefix, String containerName, String taskArn, String runtimeId) {
         String taskId = taskArn.substring(taskArn.lastIndexOf('/') + 1);
         return streamPrefix == null ? runtimeId : streamPrefix + '/' + containerName + '/' + taskId;
     }

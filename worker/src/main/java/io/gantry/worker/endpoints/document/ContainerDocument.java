@@ -3,6 +3,7 @@ package io.gantry.worker.endpoints.document;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.core.FoundContainer.Exit;
 import io.gantry.worker.core.LocalContainer;
 import io.gantry.worker.core.LocalTask;
@@ -31,7 +32,7 @@ public final class ContainerDocument {
         ObjectNode node = common(task, container, true);
         health(node, container);
         volumes(node, container.facts());
-        log(node, container.spec());
+        log(node, task, container);
         if (container.spec().containerArn() != null) {
             node.put("ContainerARN", container.spec().containerArn());
         }
@@ -176,8 +177,8 @@ public final class ContainerDocument {
     }
 
     /** What the definition says; the container engine's own choice is not shown. */
-    private static void log(ObjectNode node, AcsContainer spec) {
-        AcsContainer.DockerConfig config = spec.dockerConfig();
+    private static void log(ObjectNode node, LocalTask task, LocalContainer container) {
+        AcsContainer.DockerConfig config = container.spec().dockerConfig();
         String host = config == null ? null : config.hostConfig();
         if (host == null) {
             return;
@@ -194,6 +195,16 @@ public final class ContainerDocument {
                 .properties()
                 .forEach(
                         option -> options.put(option.getKey(), option.getValue().asString("")));
+        if (log.path("Type").asString("").equals(AwsLogsOptions.DRIVER)) {
+            String prefix = options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
+            options.putIfAbsent(
+                    "awslogs-stream",
+                    AwsLogsOptions.stream(
+                            prefix.isEmpty() ? null : prefix,
+                            container.spec().name(),
+                            task.spec().arn(),
+                            node.path("DockerId").asString("")));
+        }
         if (!options.isEmpty()) {
             ObjectNode shown = node.putObject("LogOptions");
             options.forEach(shown::put);
