@@ -11,9 +11,9 @@ import java.util.TreeSet;
 
 /** Orders resources that templates leave unordered, because in AWS the one is much faster than the other. */
 final class ImpliedDependencies {
-    private static final String SERVICE = "AWS::ECS::Service";
+    private static final Set<String> SERVICES = Set.of("AWS::ECS::Service", "AWS::ECS::TaskSet");
 
-    /** What a service needs, and does not refer to. */
+    /** What a service or task set needs, and does not refer to. */
     private static final Set<String> BEFORE_SERVICES = Set.of(
             "AWS::ECS::ClusterCapacityProviderAssociations",
             "AWS::ElasticLoadBalancingV2::Listener",
@@ -26,7 +26,7 @@ final class ImpliedDependencies {
         var afterServices = new HashSet<String>();
         var first = new TreeSet<String>();
         ordered.forEach((id, resource) -> {
-            if (resource.type().equals(SERVICE) || !Collections.disjoint(afterServices, resource.dependencies())) {
+            if (SERVICES.contains(resource.type()) || !Collections.disjoint(afterServices, resource.dependencies())) {
                 afterServices.add(id);
             } else if (BEFORE_SERVICES.contains(resource.type())) {
                 first.add(id);
@@ -34,7 +34,7 @@ final class ImpliedDependencies {
         });
         var result = new LinkedHashMap<>(ordered);
         result.replaceAll((id, resource) -> {
-            if (!resource.type().equals(SERVICE)) {
+            if (!SERVICES.contains(resource.type())) {
                 return resource;
             }
             var dependencies = new TreeSet<>(resource.dependencies());

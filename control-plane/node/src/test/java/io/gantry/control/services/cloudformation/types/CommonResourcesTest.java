@@ -92,4 +92,21 @@ Late: {Type: AWS::ECS::ClusterCapacityProviderAssociations, DependsOn: Key, Prop
         assertThat(iam.getUserPolicy(r -> r.userName("ann").policyName("taken")).policyDocument())
                 .contains("Deny");
     }
+
+    @Test
+    void aTaskSetIsCreatedAfterTheListenerOfItsGroup() {
+        stack.deploy("""
+Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.0.0/24}}
+Group: {Type: AWS::ElasticLoadBalancingV2::TargetGroup, Properties: {VpcId: !Ref Vpc, Port: 80, Protocol: TCP, TargetType: ip}}
+Cluster: {Type: AWS::ECS::Cluster}
+Task: {Type: AWS::ECS::TaskDefinition, Properties: {NetworkMode: awsvpc, ContainerDefinitions: [{Name: web, Image: web, Memory: 32, PortMappings: [{ContainerPort: 80}]}]}}
+App: {Type: AWS::ECS::Service, Properties: {Cluster: !Ref Cluster, DesiredCount: 0, DeploymentController: {Type: EXTERNAL}}}
+Set: {Type: AWS::ECS::TaskSet, Properties: {Cluster: !Ref Cluster, Service: !Ref App, TaskDefinition: !Ref Task, NetworkConfiguration: {AwsVpcConfiguration: {Subnets: [!Ref Subnet]}}, LoadBalancers: [{ContainerName: web, ContainerPort: 80, TargetGroupArn: !Ref Group}]}}
+User: {Type: AWS::IAM::User, DependsOn: [Group, Subnet, Task]}
+Balancer: {Type: AWS::ElasticLoadBalancingV2::LoadBalancer, DependsOn: User, Properties: {Type: network, Subnets: [!Ref Subnet]}}
+Listener: {Type: AWS::ElasticLoadBalancingV2::Listener, Properties: {LoadBalancerArn: !Ref Balancer, Port: 80, Protocol: TCP, DefaultActions: [{Type: forward, TargetGroupArn: !Ref Group}]}}
+""");
+        assertThat(stack.id("Set")).contains("ecs-svc/");
+    }
 }
