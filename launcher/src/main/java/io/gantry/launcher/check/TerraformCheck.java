@@ -47,6 +47,14 @@ final class TerraformCheck {
                 .forEach(
                         change -> unknown.put(change.path("address").asString(""), change.at("/change/after_unknown")));
         var findings = new ArrayList<Finding>();
+        if (plan.path("errored").asBoolean(false)) {
+            findings.add(new Finding(
+                    Finding.Verdict.MISSING,
+                    "the plan",
+                    "plan",
+                    "Terraform marked it as errored, so it lacks what could not be planned",
+                    "Correct the errors that Terraform printed, and plan again."));
+        }
         try (var node = new OfflineNode(OfflineNode.regionOf(resources.values().stream()
                 .map(each -> each.at("/values/availability_zone").toString())
                 .collect(Collectors.joining())))) {

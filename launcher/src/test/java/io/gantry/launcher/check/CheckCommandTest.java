@@ -219,4 +219,14 @@ Resources:
         assertThat(check(file("b.yaml", template.formatted("mysql")))).isOne();
         assertThat(output.toString()).contains("MultiAZ");
     }
+
+    @Test
+    void aPlanThatHasErroredDoesNotPass() throws IOException {
+        String plan = file("plan.json", """
+    {"format_version": "1.2", "terraform_version": "1.9.0", "errored": true, "planned_values": {"root_module": {"resources": [
+      {"address": "cluster", "mode": "managed", "type": "aws_ecs_cluster", "values": {"name": "main"}}]}}}
+    """);
+        assertThat(check(plan)).isOne();
+        assertThat(output.toString()).contains("marked it as errored");
+    }
 }
