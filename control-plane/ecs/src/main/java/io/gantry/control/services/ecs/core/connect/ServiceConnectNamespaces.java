@@ -66,8 +66,11 @@ public final class ServiceConnectNamespaces {
     }
 
     private static List<Shape> shapes(@Nullable ServiceConnectMember member) {
-        return member == null ? List.of() : member.revisions().stream().map(each -> new Shape(each.number(), each.namespaceId(), each.ports(), hasHostPorts(each)))
-                .toList();
+        return member == null
+                ? List.of()
+                : member.revisions().stream()
+                        .map(each -> new Shape(each.number(), each.namespaceId(), each.ports(), hasHostPorts(each)))
+                        .toList();
     }
 
     private static boolean hasHostPorts(Revision revision) {
@@ -164,7 +167,6 @@ public final class ServiceConnectNamespaces {
                 .toList();
     }
 
-    /** The newest revision comes first. */
     private List<Pool> pools(List<Source> sources, Scope scope) {
         if (sources.getFirst().revision().weights() == null) {
             return KeyedList.of(List.of(new Pool("all", 1, 1, servers(sources, scope))), Pool::id);
@@ -174,7 +176,7 @@ public final class ServiceConnectNamespaces {
             long number = source.revision().number();
             Weights weights = Objects.requireNonNullElse(source.revision().weights(), Weights.NONE);
             pools.put(
-                    Long.toString(Long.MAX_VALUE - number),
+                    Long.toString(number),
                     new Pool(
                             Long.toString(number),
                             weights.production(),
