@@ -206,6 +206,22 @@ final class RdsTest {
     }
 
     @Test
+    void theFlagOfTheDataApiIsStored() {
+        assertThat(rds.createDBCluster(r -> r.dbClusterIdentifier("c")
+                                .engine("aurora-postgresql")
+                                .masterUsername("app")
+                                .manageMasterUserPassword(true)
+                                .enableHttpEndpoint(true))
+                        .dbCluster()
+                        .httpEndpointEnabled())
+                .isTrue();
+        assertThat(rds.modifyDBCluster(r -> r.dbClusterIdentifier("c").enableHttpEndpoint(false))
+                        .dbCluster()
+                        .httpEndpointEnabled())
+                .isFalse();
+    }
+
+    @Test
     void theTwoInstancesOfAClusterSwapRolesAndEitherCanBeReplaced() {
         rds.createDBCluster(r -> r.dbClusterIdentifier("c")
                 .engine("aurora-postgresql")

@@ -126,4 +126,25 @@ class AssumeRoleTest {
         assertDenied(session, second);
         assertThatThrownBy(() -> ecs(session).listClusters()).hasMessageContaining("not authorized");
     }
+
+    @Test
+    void onlyTransitiveTagsPassThroughAChainOfRoles() {
+        String role = iam.role(
+                "chained",
+                OWN_ACCOUNT,
+                allow("sts:*", "*"),
+                when(allow("ecs:ListClusters", "*"), "StringEquals", "aws:PrincipalTag/team", "red"),
+                when(allow("ecs:CreateCluster", "*"), "StringEquals", "aws:PrincipalTag/stage", "test"));
+        Tag team = Tag.builder().key("team").value("red").build();
+        Tag stage = Tag.builder().key("stage").value("test").build();
+        AwsCredentials first = assume(ann, role, r -> r.tags(team, stage).transitiveTagKeys("Team"));
+        AwsCredentials third = assume(assume(first, role, _ -> {}), role, _ -> {});
+
+        ecs(first).createCluster();
+        ecs(third).listClusters();
+        assertThatThrownBy(() -> ecs(third).createCluster()).hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> assume(third, role, r -> r.tags(team))).hasMessageContaining("would override");
+        assertThatThrownBy(() -> assume(ann, role, r -> r.transitiveTagKeys("team")))
+                .hasMessageContaining("key of a session tag");
+    }
 }

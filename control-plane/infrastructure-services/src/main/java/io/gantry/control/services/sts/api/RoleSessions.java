@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import software.amazon.awssdk.services.sts.model.AssumeRoleResponse;
@@ -54,6 +55,11 @@ public final class RoleSessions {
 
     /** Leaves room for the other headers of a request. */
     private static final int MAX_TOKEN_LENGTH = 6000;
+
+    private static final String PRINCIPAL_TAG = "aws:PrincipalTag/";
+
+    /** Among a session's condition keys, the keys of the tags that it passes on to the roles that it assumes. */
+    private static final String TRANSITIVE_KEYS = "gantry:TransitiveTagKeys";
 
     private final Authorizer authorizer;
     private final Clock clock;
@@ -101,7 +107,7 @@ public final class RoleSessions {
         service.serve(AssumeRoleRequest.class, Operation.Level.WRITE, this::assume)
                 .authorizedByHandler()
                 .rejects("SerialNumber", "TokenCode", "SourceIdentity")
-                .rejects("TransitiveTagKeys", "ProvidedContexts")
+                .rejects("ProvidedContexts")
                 .withoutEffect("MinimumSessionTokenSize");
         service.serveUnsigned(AssumeRoleWithWebIdentityRequest.class, this::assumeWithWebIdentity)
                 .rejects("ProviderId")
@@ -118,7 +124,21 @@ public final class RoleSessions {
 
     private AssumeRoleResponse assume(Caller caller, AssumeRoleRequest request) {
 
-        Map<String, String> tags = tags(request.tags());
+        Map<String, String> requested = tags(request.tags());
+        rejectIf(
+                !requested.keySet().containsAll(request.transitiveTagKeys()),
+                "Each transitive tag key must be the key of a session tag.");
+        Map<String, String> tags = inheritedTags(caller);
+        rejectIf(
+                requested.keySet().stream().anyMatch(tags::containsKey),
+                "One of the specified session tags would override a transitive tag of an earlier session.");
+        List<String> transitive = Stream.concat(
+                        tags.keySet().stream(),
+                        requested.keySet().stream()
+                                .filter(key ->
+                                        request.transitiveTagKeys().stream().anyMatch(key::equalsIgnoreCase)))
+                .toList();
+        tags.putAll(requested);
         Target target = target(request.roleArn());
         Principal principal = authorizer.principal(target.root(), caller.identity());
         var trust = new ResourcePolicy(
@@ -131,6 +151,10 @@ public final class RoleSessions {
         for (String action : tags.isEmpty() ? List.of("sts:AssumeRole") : List.of("sts:AssumeRole", "sts:TagSession")) {
             needed.add(target.permission(action, request.roleSessionName())
                     .with("sts:ExternalId", request.externalId())
+                    .with(
+                            request.transitiveTagKeys().isEmpty()
+                                    ? Map.of()
+                                    : Map.of("sts:TransitiveTagKeys", request.transitiveTagKeys()))
                     .withRequestTags(tags));
         }
         authorizer.require(caller, principal.withPolicies(principal.policies().withResource(trust)), needed);
@@ -139,12 +163,11 @@ public final class RoleSessions {
                         && request.durationSeconds() != null
                         && request.durationSeconds() > MAX_CHAINED_SECONDS,
                 "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.");
-        RoleSession session = session(
-                target,
-                request.roleSessionName(),
-                request.policy(),
-                request.policyArns(),
-                Permission.prefixed("aws:PrincipalTag/", tags));
+        var keys = new HashMap<>(Permission.prefixed(PRINCIPAL_TAG, tags));
+        if (!transitive.isEmpty()) {
+            keys.put(TRANSITIVE_KEYS, transitive);
+        }
+        RoleSession session = session(target, request.roleSessionName(), request.policy(), request.policyArns(), keys);
         Issued issued = issue(target, session, request.durationSeconds());
         return AssumeRoleResponse.builder()
                 .credentials(issued.credentials())
@@ -205,6 +228,19 @@ public final class RoleSessions {
 
     private PolicyDocument trustPolicy(Target target) {
         return target.row() == null ? new PolicyDocument(target.arn(), List.of()) : policies.trustPolicy(target.role());
+    }
+
+    private static Map<String, String> inheritedTags(Caller caller) {
+        var keys = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
+        AssumedRole role = caller.identity().role();
+        if (role != null && role.session() != null) {
+            keys.putAll(role.session().conditionKeys());
+        }
+        var tags = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        keys.getOrDefault(TRANSITIVE_KEYS, List.of())
+                .forEach(key ->
+                        keys.getOrDefault(PRINCIPAL_TAG + key, List.of()).forEach(value -> tags.put(key, value)));
+        return tags;
     }
 
     private static Map<String, String> tags(List<Tag> given) {

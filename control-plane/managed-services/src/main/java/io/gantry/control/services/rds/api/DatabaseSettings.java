@@ -41,7 +41,7 @@ final class DatabaseSettings {
             "AvailabilityZones?|PreferredMaintenanceWindow|AutoMinorVersionUpgrade|LicenseModel|Iops|StorageThroughput|StorageType"
                     + "|OptionGroupName|KmsKeyId|Monitoring.*|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*|MaxAllocatedStorage"
                     + "|CACertificateIdentifier|CertificateRotationRestart|EngineLifecycleSupport|BackupTarget|DedicatedLogVolume"
-                    + "|ApplyImmediately|AllowMajorVersionUpgrade|DBInstanceParameterGroupName|UseDefaultProcessorFeatures");
+                    + "|ApplyImmediately|AllowMajorVersionUpgrade|DBInstanceParameterGroupName|UseDefaultProcessorFeatures|EnableHttpEndpoint");
 
     private static final int CLUSTER_GIB = 20;
     private static final int MAX_GIB = 16_384;
@@ -219,6 +219,9 @@ final class DatabaseSettings {
         List<String> zones = RequestMembers.texts(request, "AvailabilityZones");
         if (!zones.isEmpty()) {
             next.availabilityZones(zones);
+        }
+        if (RequestMembers.valueOf(request, "EnableHttpEndpoint") instanceof Boolean enabled) {
+            next.httpEndpointEnabled(enabled);
         }
         if (RequestMembers.valueOf(request, "ServerlessV2ScalingConfiguration") instanceof SdkPojo given) {
             var old = before.serverlessV2ScalingConfiguration();

@@ -164,7 +164,7 @@ final class DatabaseViews {
                 .enabledCloudwatchLogsExports(settings.enableCloudwatchLogsExports())
                 .performanceInsightsEnabled(settings.enablePerformanceInsights())
                 .iamDatabaseAuthenticationEnabled(false)
-                .httpEndpointEnabled(false)
+                .httpEndpointEnabled(Boolean.TRUE.equals(own.httpEndpointEnabled()))
                 .masterUserSecret(secret(scope, row.model()))
                 .multiAZ(members.reader() != null)
                 .dbClusterMembers(members.all().stream()
