@@ -167,6 +167,7 @@ public final class ServiceConnectNamespaces {
                 .toList();
     }
 
+    /** The newest revision comes first. */
     private List<Pool> pools(List<Source> sources, Scope scope) {
         if (sources.getFirst().revision().weights() == null) {
             return KeyedList.of(List.of(new Pool("all", 1, 1, servers(sources, scope))), Pool::id);
@@ -176,7 +177,7 @@ public final class ServiceConnectNamespaces {
             long number = source.revision().number();
             Weights weights = Objects.requireNonNullElse(source.revision().weights(), Weights.NONE);
             pools.put(
-                    Long.toString(number),
+                    "%04d".formatted(pools.size()),
                     new Pool(
                             Long.toString(number),
                             weights.production(),
