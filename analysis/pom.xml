@@ -47,6 +47,12 @@
             <artifactId>spotbugs-annotations</artifactId>
         </dependency>
         <dependency>
+            <!-- The compiler reads the annotations of those annotations. -->
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
+            <version>3.0.2</version>
+        </dependency>
+        <dependency>
             <groupId>org.elasticmq</groupId>
             <artifactId>elasticmq-rest-sqs_2.13</artifactId>
             <version>${elasticmq.version}</version>
