@@ -166,20 +166,11 @@ final class ServedBalancerNode implements AutoCloseable {
         }
     }
 
-    /**
-     * The digest reads the whole configuration, so it is computed only for another process, and when that has changed.
-     */
-    private Published describe(WiredBalancerNode desired, long sequence) throws IOException {
-        // Also after the other process has stopped listening, or it would take itself for current.
-        boolean compared = described != null && !described.digest().isEmpty();
-        Published next;
-        if (described != null && compared && desired.equals(wired)) {
-            next = new Published(described.pid(), sequence, described.digest());
-        } else if (!compared && shared.isAlone(desired.node())) {
-            next = new Published(shared.pid(), 0, "");
-        } else {
-            next = shared.describe(desired.node(), sequence);
-        }
+    /** The digest reads the whole configuration, so it is computed only when that has changed. */
+    private Published describe(WiredBalancerNode desired, long sequence) {
+        Published next = described == null || !desired.equals(wired)
+                ? shared.describe(desired.node(), sequence)
+                : new Published(described.pid(), sequence, described.digest());
         published &= next.equals(described)
                 && desired.node().address().equals(wired.node().address());
         return next;

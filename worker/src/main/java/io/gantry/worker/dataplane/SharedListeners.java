@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.StreamSupport;
 
 /**
  * Compares the configurations of the balancer nodes that share a loopback address. Each publishes a digest in a
@@ -25,16 +24,6 @@ record SharedListeners(Path directory, long pid) {
         return new SharedListeners(
                 Path.of(user.equals("root") ? "/run/gantry/balancers" : "/tmp/gantry-balancers-" + user),
                 ProcessHandle.current().pid());
-    }
-
-    /** Whether no other process has announced the address, so that nobody needs a digest. */
-    boolean isAlone(BalancerNode node) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return true;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, node.address() + "_*")) {
-            return StreamSupport.stream(files.spliterator(), false).allMatch(file(node)::equals);
-        }
     }
 
     Published describe(BalancerNode node, long sequence) {
