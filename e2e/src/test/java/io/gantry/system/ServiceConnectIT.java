@@ -44,6 +44,7 @@ final class ServiceConnectIT {
     private String subnet;
     private String clients;
     private String servers;
+    private String client;
     private String front;
 
     /** Null for the default of the cluster. */
@@ -70,6 +71,7 @@ final class ServiceConnectIT {
 
             assertThat(inFront("$b wget -qO- http://localhost/")).isEqualTo("self");
             assertThat(inFront("$b wget -qO- http://back:81/")).contains("refused");
+            client = tasks("front").getFirst().taskArn().replaceFirst(".*/", "");
             assertThat(workers()).anyMatch(this::hasProxy);
             aNewServiceBecomesVisible();
             gantry("kill", "w1", "w2");
@@ -393,7 +395,9 @@ final class ServiceConnectIT {
         assertThat(result.code()).as(result.output()).isZero();
     }
 
-    /** Whether the desired state of a worker's data plane, a log of JSON merge patches, has a task of the cluster. */
+    /**
+     * Whether the desired state of a worker's data plane, a log of JSON merge patches, has the task {@link #client}.
+     */
     private boolean hasProxy(Path worker) {
         try {
             ObjectNode state = JsonMapper.shared().createObjectNode();
@@ -401,7 +405,7 @@ final class ServiceConnectIT {
                     .skip(2)
                     .filter(line -> line.endsWith("}"))
                     .forEach(line -> merge(state, JsonMapper.shared().readTree(line)));
-            return state.toString().contains(":task/" + cluster + '/');
+            return state.toString().contains(client);
         } catch (IOException absent) {
             return false;
         }
