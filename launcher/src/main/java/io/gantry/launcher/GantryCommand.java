@@ -8,6 +8,7 @@ import io.gantry.launcher.admin.KeysCommand;
 import io.gantry.launcher.admin.MembersCommand;
 import io.gantry.launcher.admin.TlsCommand;
 import io.gantry.launcher.admin.TransferLeadershipCommand;
+import io.gantry.launcher.admin.WaiversCommand;
 import io.gantry.launcher.admin.WorkersCommand;
 import io.gantry.launcher.backup.BackupCommand;
 import io.gantry.launcher.backup.RecoverCommand;
@@ -80,7 +81,7 @@ final class GantryCommand implements Runnable {
                     WhyCommand.class,
                     PlanCommand.class,
                     AdviseCommand.class),
-            new CommandGroup("Move stacks", CheckCommand.class, ExportCommand.class),
+            new CommandGroup("Move stacks", CheckCommand.class, WaiversCommand.class, ExportCommand.class),
             new CommandGroup("Manage workers", WorkersCommand.class, DrainCommand.class, ImagesCommand.class),
             new CommandGroup(
                     "Run on several machines",

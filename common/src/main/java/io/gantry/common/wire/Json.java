@@ -42,7 +42,7 @@ public final class Json {
             new Json(JsonFactory.builder().streamReadConstraints(LIMITS).build());
 
     /** With the names of members in the models; those of EC2 and REST services differ on the wire. */
-    static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
+    public static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
 
     /** As rpcv2Cbor has it. */
     public static final Json CBOR =

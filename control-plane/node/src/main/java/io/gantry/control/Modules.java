@@ -16,6 +16,7 @@ import io.gantry.control.aws.core.ContentState;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.aws.core.JoinGrant;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.restic.ResticModule;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.aws.restic.core.ResticState;
@@ -130,6 +131,7 @@ public final class Modules implements Schema.Source {
     public void declare(Schema.Builder schema) {
         ResourceCommands.declare(schema);
         FaultState.declare(schema);
+        Waivers.declare(schema);
         EcsState.declare(schema);
         Ec2State.declare(schema);
         EbsState.declare(schema);

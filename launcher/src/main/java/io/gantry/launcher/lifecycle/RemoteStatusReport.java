@@ -2,6 +2,7 @@ package io.gantry.launcher.lifecycle;
 
 import io.gantry.common.doctor.Diagnosis;
 import io.gantry.launcher.admin.TlsCommand;
+import io.gantry.launcher.admin.WaiversCommand;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.Remote;
@@ -37,6 +38,7 @@ final class RemoteStatusReport {
         return hasQuorum()
                 ? new Membership(remote, new Progress(System.out)).table()
                         + ClusterTables.clusters(remote.reader())
+                        + WaiversCommand.summary(remote)
                         + warnings(remote)
                         + findings(remote)
                 : new QuorumReport(poll, false).text();
@@ -52,6 +54,7 @@ final class RemoteStatusReport {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.set("nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
         json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
+        json.set("waivers", WaiversCommand.find(operator));
         json.set("findings", FindingsText.json(diagnose(operator)));
         return json.set(
                 "warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
@@ -63,6 +66,7 @@ final class RemoteStatusReport {
                 .objectNode()
                 .putNull("nodes")
                 .putNull("clusters")
+                .putNull("waivers")
                 .putNull("findings")
                 .putNull("warnings");
     }

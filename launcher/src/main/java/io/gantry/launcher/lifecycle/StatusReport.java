@@ -1,6 +1,7 @@
 package io.gantry.launcher.lifecycle;
 
 import io.gantry.control.aws.core.RequestFault;
+import io.gantry.launcher.admin.WaiversCommand;
 import io.gantry.launcher.chaos.Healing;
 import io.gantry.launcher.chaos.RequestFaultsCommand;
 import io.gantry.launcher.client.Remote;
@@ -53,6 +54,7 @@ final class StatusReport {
         Remote operator = operator();
         return text
                 + ClusterTables.clusters(chosen.apply(operator).reader())
+                + WaiversCommand.summary(operator)
                 + RemoteStatusReport.warnings(operator)
                 + RemoteStatusReport.findings(operator);
     }

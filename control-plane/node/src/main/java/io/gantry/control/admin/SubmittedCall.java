@@ -5,6 +5,7 @@ import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.operator.OperatorRefused;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
@@ -14,17 +15,16 @@ record SubmittedCall(CommandLog commands) {
 
     /** Submits it; throws what a refusal means to the operator. */
     void accept(Command command) {
-        if (reply(command) instanceof Reply.Refused refused) {
-            throw OperatorRefused.invalid(refused.message());
+        switch (await(commands.submit(command)).reply()) {
+            case Reply.Refused refused -> throw OperatorRefused.invalid(refused.message());
+            case Reply.Rejected rejected -> throw OperatorRefused.invalid(rejected.message());
+            default -> {}
         }
     }
 
-    private Reply reply(Command command) {
+    static <T> T await(CompletableFuture<T> answer) {
         try {
-            return commands.submit(command)
-                    .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-                    .join()
-                    .reply();
+            return answer.orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof LogUnavailable unavailable) {
                 throw OperatorRefused.unavailable(unavailable.sentence());

@@ -58,6 +58,7 @@ public final class EcsModule implements ServiceModule {
         }
     }
 
+    private final NodeContext node;
     private final Settings settings;
     private final Sessions sessions;
     private final CommandChannels channels;
@@ -71,6 +72,7 @@ public final class EcsModule implements ServiceModule {
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings, Authorizer authorizer, List<AcmeDomain> domains) {
+        this.node = node;
         this.settings = settings;
         Replica replica = node.replica();
         CommandLog commands = node.commands();
@@ -116,7 +118,7 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public List<ServiceApi> services() {
-        return List.of(new EcsApi(context).service());
+        return List.of(new EcsApi(context).service().withWaivers(node));
     }
 
     @Override

@@ -17,15 +17,19 @@ import io.gantry.control.services.cloudformation.api.StackReads;
 import io.gantry.control.services.cloudformation.api.StackWrites;
 import io.gantry.control.services.cloudformation.api.TemplateApi;
 import io.gantry.control.services.cloudformation.controller.StackController;
+import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.StackState;
+import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.provider.ResponseEndpoint;
 import io.gantry.control.services.cloudformation.provider.WebhookProviders;
 import io.gantry.control.services.cloudformation.types.SkipRules;
+import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.s3.api.ObjectReader;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves CloudFormation. */
 public final class CloudFormationModule implements ServiceModule {
@@ -56,7 +60,8 @@ public final class CloudFormationModule implements ServiceModule {
                         Api.query(
                                 "cloudformation", "2010-05-15", "http://cloudformation.amazonaws.com/doc/2010-05-15/"))
                 .rejectsWith(path ->
-                        AwsErrors.of(StackState.VALIDATION_ERROR, "Gantry does not support %s.".formatted(path)));
+                        AwsErrors.of(StackState.VALIDATION_ERROR, "Gantry does not support %s.".formatted(path)))
+                .withoutWaivers();
         var templates = new TemplateApi(documents, new ObjectReader(node, authorizer), providers::hasWebhook, skips);
         templates.declare(service);
         new StackWrites(documents, templates).declare(service);
@@ -80,5 +85,32 @@ public final class CloudFormationModule implements ServiceModule {
     @Override
     public Stream<Content> contents(State region) {
         return StackState.contents(region);
+    }
+
+    @Override
+    public boolean canWaive(String name) {
+        return TypeWaivers.canWaive(name);
+    }
+
+    @Override
+    public Stream<String> relyingOn(String waiver, State region) {
+        return region.get(StackState.RESOURCES)
+                .values()
+                .filter(row -> reliesOn(waiver, row.instances().current()))
+                .flatMap(row -> Stream.ofNullable(region.get(StackState.STACKS, row.stack()))
+                        .map(stack -> row.logicalId() + " of " + stack.id()));
+    }
+
+    private boolean reliesOn(String waiver, @Nullable PhysicalResource resource) {
+        if (resource == null) {
+            return false;
+        }
+        if (!waiver.startsWith(resource.type() + '.')) {
+            return new TypeWaivers(List.of(waiver)).ofType(resource.type()) != null;
+        }
+        return documents
+                .read(resource.properties(), ResourceInput.class)
+                .written()
+                .has(waiver.substring(resource.type().length() + 1));
     }
 }

@@ -92,7 +92,7 @@ Resources:
   Logs: {Type: AWS::Logs::LogGroup, Properties: {LogGroupName: real}}
 Outputs: {Host: {Value: !GetAtt Cdn.DomainName}}
 """;
-        assertThatThrownBy(() -> stacks.deploy("s", template)).hasMessageContaining("skipped-resource-types");
+        assertThatThrownBy(() -> stacks.deploy("s", template)).hasMessageContaining("gantry waivers add AWS::");
         node.skippedTypes.addAll(List.of("AWS::CloudFront::*", "AWS::Logs::LogGroup"));
         assertThat(stacks.deploy("s", template).succeeded().outputs()).containsEntry("Host", "skipped-cdn.invalid");
         assertThat(stacks.events("s"))

@@ -63,12 +63,16 @@ public final class MemberRules {
         return all;
     }
 
+    Stream<String> rejected(SdkPojo request) {
+        return of(request).entrySet().stream()
+                .filter(rule -> rule.getValue().equals(REJECTED))
+                .map(Map.Entry::getKey);
+    }
+
     void validate(SdkPojo request, Function<String, ? extends RuntimeException> unsupported) {
         List<String> paths = rejected;
         if (paths == null) {
-            paths = of(request).entrySet().stream()
-                    .filter(rule -> rule.getValue().equals(REJECTED))
-                    .map(Map.Entry::getKey)
+            paths = rejected(request)
                     .filter(path -> !rejectedByHandler.contains(path))
                     .toList();
             rejected = paths;

@@ -2,6 +2,7 @@ package io.gantry.control.aws.api;
 
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.Shape;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.CallTokens;
 import io.gantry.control.aws.RequestContext;
@@ -9,6 +10,7 @@ import io.gantry.control.aws.RequestContexts;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Delegation;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -20,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
@@ -29,6 +32,10 @@ import software.amazon.awssdk.core.SdkPojo;
  * member can be null.
  */
 public final class Operation<Q extends SdkPojo> {
+    /** Other operations act on data or filter it, so ignoring a member would give a wrong result. */
+    private static final Pattern CONFIGURES =
+            Pattern.compile("(Create|Update|Modify|Put|Register|Restore).*|RunInstances");
+
     /** What an operation is to IAM and the audit log. */
     public enum Level {
         /** Allowed by {@code ReadOnlyAccess}, and not audited. */
@@ -57,6 +64,7 @@ public final class Operation<Q extends SdkPojo> {
     private boolean formerlyHashed;
     private boolean authorizedByHandler;
     private boolean rootRestricted;
+    private volatile @Nullable List<String> waivable;
 
     Operation(ServiceApi service, Class<Q> type, Level level) {
         String request = type.getSimpleName();
@@ -298,6 +306,39 @@ public final class Operation<Q extends SdkPojo> {
     /** The policy of the request's resource, if it has one. */
     public @Nullable PolicyDocument resourcePolicyOf(Scope scope, SdkPojo request) {
         return permissions.resourcePolicy(scope, type.cast(request));
+    }
+
+    /** The rejected members that the operator can {@linkplain Waivers waive}. */
+    public List<String> waivable() {
+        List<String> paths = waivable;
+        if (paths == null) {
+            boolean configures = service.hasWaivers()
+                    && level == Level.WRITE
+                    && CONFIGURES.matcher(name).matches()
+                    && !Waivers.isProtected(name);
+            paths = configures
+                    ? members.rejected(Shape.Structure.of(type).newBuilder())
+                            .filter(path -> !Waivers.isProtected(path))
+                            .toList()
+                    : List.of();
+            waivable = paths;
+        }
+        return paths;
+    }
+
+    /** The name of the waiver of a member, which covers all operations of the service. */
+    public String waiverOf(String path) {
+        return service.actionPrefix() + ':' + path;
+    }
+
+    boolean creates() {
+        return name.startsWith("Create") && permissions.createsResource();
+    }
+
+    /** Whether it deletes the resource of an ARN, as DeleteTable does, rather than a part of it. */
+    boolean deletes(String arn) {
+        String noun = arn.replaceFirst("^(?:[^:]*:){5}([^:/]*).*", "$1").replace("-", "");
+        return name.matches("(?i)(Delete|Terminate).*" + Pattern.quote(noun) + "(s|Instance)?");
     }
 
     void authorizeDelegations(Authorizer authorizer, Caller caller, SdkPojo request) {

@@ -34,6 +34,10 @@ final class RequiredPermissions<Q extends SdkPojo> {
         created = new Created<>(resource, name, needsAction);
     }
 
+    boolean createsResource() {
+        return created != null && created.needsAction();
+    }
+
     List<ApiResource<?>> resources() {
         return Stream.<ApiResource<?>>concat(
                         Stream.ofNullable(created).map(Created::resource),

@@ -8,18 +8,27 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestContexts;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Collects the declarations of one service. Handlers run on virtual threads and may block. */
 public final class ServiceApi {
+    /** The reads whose replies may describe a resource, rather than return its data. */
+    private static final Pattern DESCRIBES =
+            Pattern.compile("(Describe|List|Get(?!Item|LogEvents|MetricData|SecretValue|Parameter)).*");
+
     private final Api protocol;
     private final @Nullable RequestContexts contexts;
     private final Map<Class<?>, Operation<?>> operations = new LinkedHashMap<>();
@@ -27,13 +36,16 @@ public final class ServiceApi {
     private final Redaction redaction = new Redaction();
     private Function<String, ? extends RuntimeException> unsupported = unsupportedAs(ErrorType.VALIDATION);
 
+    private final Map<String, UnaryOperator<JsonNode>> echoes = new HashMap<>();
+    private @Nullable MemberWaivers waivers;
+
     private ServiceApi(Api protocol, @Nullable RequestContexts contexts) {
         this.protocol = protocol;
         this.contexts = contexts;
     }
 
     public static ServiceApi regional(NodeContext node, Api protocol) {
-        return new ServiceApi(protocol, new RequestContexts(node, false));
+        return new ServiceApi(protocol, new RequestContexts(node, false)).withWaivers(node);
     }
 
     /** A service whose requests all use the caller's account in the home region. */
@@ -59,6 +71,32 @@ public final class ServiceApi {
 
     private static Function<String, RuntimeException> unsupportedAs(ErrorType error) {
         return path -> error.apply("Gantry does not support the parameter " + path + '.');
+    }
+
+    /** Lets the operator waive rejected members, as in each {@link #regional} service. */
+    public ServiceApi withWaivers(NodeContext node) {
+        waivers = new MemberWaivers(new RequestContexts(node, false), actionPrefix(), echoes);
+        return this;
+    }
+
+    /** For a service whose rejected members are all about access or about the meaning of a write. */
+    public ServiceApi withoutWaivers() {
+        waivers = null;
+        return this;
+    }
+
+    /**
+     * For a waived member that replies show in another form than requests.
+     *
+     * @param echo derives the members of the reply from the whole request
+     */
+    public ServiceApi echoes(String path, Function<JsonNode, Map<String, ?>> echo) {
+        echoes.put(path, request -> JsonMapper.shared().valueToTree(echo.apply(request)));
+        return this;
+    }
+
+    boolean hasWaivers() {
+        return waivers != null;
     }
 
     /** Hides members of a structure in the audit log, in all requests and responses. */
@@ -112,10 +150,18 @@ public final class ServiceApi {
     private <Q extends SdkPojo> BiFunction<Caller, Q, SdkPojo> declare(
             Operation<Q> operation, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
         operations.put(operation.type(), operation);
-        return (caller, request) -> {
+        BiFunction<Caller, Q, SdkPojo> validated = (caller, request) -> {
             operation.validate(request);
             return handler.apply(caller, request);
         };
+        boolean describes = DESCRIBES.matcher(operation.name()).matches();
+        return (caller, request) -> waivers == null || !(describes || operation.level() == Operation.Level.WRITE)
+                ? validated.apply(caller, request)
+                : waivers.serve(
+                        operation,
+                        caller,
+                        request,
+                        given -> validated.apply(caller, operation.type().cast(given)));
     }
 
     /** Declares and serves the operations that add, remove and list the tags of plain resources. */

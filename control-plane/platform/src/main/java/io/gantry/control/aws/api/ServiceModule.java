@@ -49,4 +49,14 @@ public interface ServiceModule {
     default Stream<Headroom> ownHeadroom() {
         return Stream.empty();
     }
+
+    /** Whether the operator can waive a name that is not a member of a request. */
+    default boolean canWaive(String name) {
+        return false;
+    }
+
+    /** The resources of one account and region that rely on such a waiver. May block. */
+    default Stream<String> relyingOn(String waiver, State region) {
+        return Stream.empty();
+    }
 }

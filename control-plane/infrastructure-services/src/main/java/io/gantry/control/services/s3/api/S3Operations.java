@@ -72,7 +72,8 @@ public final class S3Operations {
 
     public S3Operations(NodeContext node, BucketAccess access) {
         this.service = ServiceApi.regional(node, Api.restXml("s3", "http://s3.amazonaws.com/doc/2006-03-01/"))
-                .rejectsWith(Errors::unsupported);
+                .rejectsWith(Errors::unsupported)
+                .withoutWaivers();
         this.access = access;
         Buckets.declare(this);
         BucketSettings.declare(this);

@@ -46,6 +46,7 @@ public record SecretWrites(SecretValues values) {
     private record NewValue(Version version, SdkBytes bytes) {}
 
     public void declare(ServiceApi service) {
+        service.echoes("AddReplicaRegions", request -> Map.of("ReplicationStatus", request.path("AddReplicaRegions")));
         service.rejectsWith(INVALID);
         service.write(CreateSecretRequest.class, this::create)
                 .creates(SECRET, request -> RequestMembers.text(request, "Name"))

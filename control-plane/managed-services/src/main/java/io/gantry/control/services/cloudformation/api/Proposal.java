@@ -27,6 +27,7 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import io.gantry.control.services.elasticache.core.CacheState;
 import java.util.HashMap;
 import java.util.List;
@@ -81,10 +82,12 @@ record Proposal(
         Set<String> skipped;
         try {
             bound = ParameterValue.bind(template, stack, topics, parameters);
-            skipped = templates.skips().of(bound, templates.hasWebhook()).keySet();
+            SkipRules skips = templates.skips().in(context.scope().root());
+            skipped = skips.of(bound, templates.hasWebhook()).keySet();
             bound.validate(
                     ResourceTypes::find,
                     skipped,
+                    skips.waivers()::accepted,
                     new StackLookups(context.state(), templates.documents(), calls, _ -> null));
             if (usesExtensions(body, template, bound, skipped)) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);

@@ -16,6 +16,7 @@ import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.InitMetadata;
 import io.gantry.control.services.cloudformation.types.ResourceReader;
+import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,8 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         if (same && !ResourceInput.readsParameterStore(written)) {
             return next.unchanged();
         }
-        var input = new ResourceInput(written, ResourceInput.resolve(type, written, lookups), tags, noEcho(written));
+        ObjectNode accepted = TypeWaivers.of(run.node().replica().state()).accepted(type, written);
+        var input = new ResourceInput(written, ResourceInput.resolve(type, accepted, lookups), tags, noEcho(written));
         List<String> problems = handler.validate(input.resolved());
         if (!problems.isEmpty()) {
             throw new ResourceException(run.mask(input.secrets()).apply(String.join(" ", problems)));

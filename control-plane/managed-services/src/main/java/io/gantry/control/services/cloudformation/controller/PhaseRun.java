@@ -113,7 +113,7 @@ final class PhaseRun {
     /** Why a resource of the template is not to be created; null if it is. */
     synchronized @Nullable String skipReason(String logicalId) {
         if (skipReasons == null) {
-            skipReasons = skips.of(template(), providers::hasWebhook);
+            skipReasons = skips.in(node.replica().state()).of(template(), providers::hasWebhook);
         }
         return skipReasons.get(logicalId);
     }

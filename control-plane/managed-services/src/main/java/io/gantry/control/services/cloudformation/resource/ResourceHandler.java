@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.resource;
 
+import io.gantry.control.aws.core.Waivers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -264,9 +265,9 @@ public final class ResourceHandler {
                 .filter(name -> !properties.has(name))
                 .forEach(name -> problems.add("The property %s is required.".formatted(name)));
         for (String name : properties.propertyNames()) {
-            if (rules.unsupported.contains(name)
-                    || (!isKnown(name) && rules.schema.properties().contains(name))) {
-                problems.add("The property %s is not supported by Gantry.".formatted(name));
+            if (isRejected(name)) {
+                problems.add("The property %s is not supported by Gantry.".formatted(name)
+                        + (isWaivable(name) ? " (" + Waivers.advice(rules.type + '.' + name) + ")" : ""));
             } else if (!isKnown(name)) {
                 problems.add("The property %s is not known.".formatted(name));
             }
@@ -279,6 +280,18 @@ public final class ResourceHandler {
             problems.add(String.valueOf(wrongType.getMessage()));
         }
         return problems;
+    }
+
+    /** Whether a property is rejected, unless the operator waives that. */
+    public boolean isWaivable(String property) {
+        return isRejected(property)
+                && !Waivers.isProtected(property)
+                && !Waivers.isProtected(rules.type.substring(rules.type.lastIndexOf(':') + 1));
+    }
+
+    private boolean isRejected(String name) {
+        return rules.unsupported.contains(name)
+                || (!isKnown(name) && rules.schema.properties().contains(name));
     }
 
     private boolean isKnown(String name) {

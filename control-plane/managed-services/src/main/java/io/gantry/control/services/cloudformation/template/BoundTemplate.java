@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -125,11 +126,19 @@ public final class BoundTemplate {
      * @param types the handler of a type; null if Gantry lacks it
      */
     public void validate(Function<String, @Nullable ResourceHandler> types) {
-        validate(types, Set.of(), Lookups.UNKNOWN);
+        validate(types, Set.of(), (_, properties) -> properties, Lookups.UNKNOWN);
     }
 
-    /** The same without the resources that are skipped, and with rules that may read the account. */
-    public void validate(Function<String, @Nullable ResourceHandler> types, Set<String> skipped, Lookups lookups) {
+    /**
+     * The same without the resources that are skipped, and with rules that may read the account.
+     *
+     * @param accepted removes the waived properties of a type
+     */
+    public void validate(
+            Function<String, @Nullable ResourceHandler> types,
+            Set<String> skipped,
+            BiFunction<String, ObjectNode, ObjectNode> accepted,
+            Lookups lookups) {
         Conditions.validateRules(scope, lookups);
         var missing = new TreeMap<String, List<String>>();
         resources.values().stream()
@@ -138,14 +147,15 @@ public final class BoundTemplate {
                         .add(resource.logicalId()));
         if (!missing.isEmpty()) {
             throw TemplateException.format(
-                    "Unrecognized resource types: %s. Gantry cannot create the resources %s. The operator can list types in the setting skipped-resource-types."
+                    "Unrecognized resource types: %s. Gantry cannot create the resources %s. The operator can have stacks skip them: gantry waivers add %s"
                             .formatted(
                                     missing.keySet(),
                                     missing.values().stream()
                                             .flatMap(List::stream)
-                                            .toList()));
+                                            .toList(),
+                                    String.join(" ", missing.keySet())));
         }
-        Map<String, List<String>> problems = problems(types);
+        Map<String, List<String>> problems = problems(types, accepted);
         problems.keySet().removeAll(skipped);
         if (!problems.isEmpty()) {
             throw TemplateException.format(problems.entrySet().stream()
@@ -156,6 +166,11 @@ public final class BoundTemplate {
 
     /** The invalid properties and attributes of the resources whose type is known, by logical id. */
     public Map<String, List<String>> problems(Function<String, @Nullable ResourceHandler> types) {
+        return problems(types, (_, properties) -> properties);
+    }
+
+    private Map<String, List<String>> problems(
+            Function<String, @Nullable ResourceHandler> types, BiFunction<String, ObjectNode, ObjectNode> accepted) {
         var problems = new LinkedHashMap<String, List<String>>();
         Map<String, List<Evaluator.Use>> usesById =
                 uses.stream().collect(Collectors.groupingBy(Evaluator.Use::logicalId));
@@ -166,7 +181,8 @@ public final class BoundTemplate {
             }
             var found = new ArrayList<String>();
             try {
-                found.addAll(handler.validate(DynamicReference.resolveAll(resource.properties(), Lookups.UNKNOWN)));
+                found.addAll(handler.validate(DynamicReference.resolveAll(
+                        accepted.apply(resource.type(), resource.properties()), Lookups.UNKNOWN)));
             } catch (TemplateException malformed) {
                 found.add(String.valueOf(malformed.getMessage()));
             }

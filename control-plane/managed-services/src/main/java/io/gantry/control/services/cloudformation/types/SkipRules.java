@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudformation.types;
 
 import io.gantry.common.model.Wildcard;
 import io.gantry.control.aws.FunctionArns;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.core.GroupAutomation;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.BoundTemplate.Resource;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  *
  * @param types the operator's list, with wildcards
  */
-public record SkipRules(List<String> types) {
+public record SkipRules(List<String> types, TypeWaivers waivers) {
     public static final SkipRules NONE = new SkipRules(List.of());
 
     private static final String LISTED = "Skipped: the setting skipped-resource-types lists its type.";
@@ -31,6 +32,15 @@ public record SkipRules(List<String> types) {
             "Custom::CustomEniTrunking",
             "Not needed: an instance has no limit of network interfaces.");
 
+    public SkipRules(List<String> types) {
+        this(types, new TypeWaivers(List.of()));
+    }
+
+    /** The same with the waivers of an installation. */
+    public SkipRules in(State root) {
+        return new SkipRules(types, TypeWaivers.of(root));
+    }
+
     /** The reasons, by logical id. */
     public Map<String, String> of(BoundTemplate template, Predicate<String> hasWebhook) {
         var reasons = new TreeMap<String, String>();
@@ -42,6 +52,8 @@ public record SkipRules(List<String> types) {
             if (types.stream()
                     .anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(resource.type()))) {
                 reasons.put(resource.logicalId(), LISTED);
+            } else if (waivers.ofType(resource.type()) != null) {
+                reasons.put(resource.logicalId(), "Skipped: the operator has waived its type.");
             } else if (UNNEEDED.containsKey(resource.type()) && !isMapped(template, resource, hasWebhook)) {
                 reasons.put(resource.logicalId(), UNNEEDED.get(resource.type()));
             } else if (hooked

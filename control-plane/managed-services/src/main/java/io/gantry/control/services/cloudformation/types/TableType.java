@@ -24,16 +24,19 @@ import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveResponse;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
+import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoverySpecification;
 import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughput;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TagResourceRequest;
 import software.amazon.awssdk.services.dynamodb.model.UntagResourceRequest;
+import software.amazon.awssdk.services.dynamodb.model.UpdateContinuousBackupsRequest;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
 
 /** Tables of DynamoDB. An engine takes one change at a time, so they are made while the stack waits. */
 final class TableType {
     private static final String INDEXES = "GlobalSecondaryIndexes";
+    private static final String RECOVERY = "PointInTimeRecoverySpecification";
     private static final String TTL = "TimeToLiveSpecification";
 
     private TableType() {}
@@ -44,13 +47,12 @@ final class TableType {
                 .tags("Tags")
                 .attributes("Arn")
                 .model(CreateTableRequest::builder)
-                .properties(TTL, "PointInTimeRecoverySpecification")
+                .properties(TTL, RECOVERY)
                 .unsupported("StreamSpecification", "ResourcePolicy")
                 .withoutEffect("ContributorInsightsSpecification")
                 .normalize(given -> given.change("SSESpecification", sse -> sse.renamed("SSEEnabled", "Enabled"))
                         .change(INDEXES, index -> index.without("ContributorInsightsSpecification")))
                 .create(context -> {
-                    validate(context);
                     context.setAttribute(
                             "Arn",
                             context.call(context.request(CreateTableRequest.builder()), CreateTableResponse.class)
@@ -66,17 +68,18 @@ final class TableType {
                 .build();
     }
 
-    private static void validate(ResourceContext context) {
-        if (context.properties().object("PointInTimeRecoverySpecification").flag("PointInTimeRecoveryEnabled", false)) {
-            throw new ResourceException("Gantry does not support point-in-time recovery. Use an AWS Backup plan.");
-        }
-    }
-
     private static void configure(ResourceContext context) {
+        if (context.changed(RECOVERY)) {
+            Properties recovery = context.properties().object(RECOVERY);
+            context.call(UpdateContinuousBackupsRequest.builder()
+                    .tableName(context.id())
+                    .pointInTimeRecoverySpecification(recovery.into(
+                                    PointInTimeRecoverySpecification.builder().pointInTimeRecoveryEnabled(false))
+                            .build()));
+        }
         if (!context.isUpdate()) {
             return;
         }
-        validate(context);
         Properties changes = context.changes(
                 Map.of("DeletionProtectionEnabled", false, "TableClass", "STANDARD", "BillingMode", "PROVISIONED"));
         var update = changes.into(UpdateTableRequest.builder()).tableName(context.id());

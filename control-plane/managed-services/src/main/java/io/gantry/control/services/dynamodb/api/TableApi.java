@@ -46,6 +46,7 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
  */
 public record TableApi(TableEngine engine) {
     private static final int MAX_LISTED = 100;
+    private static final int MAX_RECOVERY_DAYS = 35;
 
     /** Alternator's names have at most 192 characters. */
     private static final int MAX_NAME_PART = 100;
@@ -55,6 +56,30 @@ public record TableApi(TableEngine engine) {
             .tags(new TagRules("dynamodb:TagResource", VALIDATION).paged(new Paging(MAX_LISTED, VALIDATION)));
 
     public void declare(ServiceApi service) {
+        service.echoes(
+                        "PointInTimeRecoverySpecification.PointInTimeRecoveryEnabled",
+                        request -> Map.of(
+                                "PointInTimeRecoveryDescription",
+                                Map.of(
+                                        "PointInTimeRecoveryStatus",
+                                        "ENABLED",
+                                        "RecoveryPeriodInDays",
+                                        request.at("/PointInTimeRecoverySpecification/RecoveryPeriodInDays")
+                                                .asInt(MAX_RECOVERY_DAYS))))
+                .echoes(
+                        "StreamSpecification.StreamEnabled",
+                        request -> Map.of("StreamSpecification", request.path("StreamSpecification")))
+                .echoes(
+                        "SSESpecification.KMSMasterKeyId",
+                        request -> Map.of(
+                                "SSEDescription",
+                                Map.of(
+                                        "Status",
+                                        "ENABLED",
+                                        "SSEType",
+                                        "KMS",
+                                        "KMSMasterKeyArn",
+                                        request.at("/SSESpecification/KMSMasterKeyId"))));
         configuring(service.write(CreateTableRequest.class, this::create).creates(TABLE))
                 .rejects("ResourcePolicy", "GlobalTableSourceArn", "VectorIndexes");
         configuring(service.write(UpdateTableRequest.class, this::update).on(TABLE))

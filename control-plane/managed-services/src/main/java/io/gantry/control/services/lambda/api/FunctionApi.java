@@ -27,6 +27,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,14 @@ public record FunctionApi(CodeUploads uploads) {
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSZ").withZone(ZoneOffset.UTC);
 
     public void declare(ServiceApi service) {
+        service.echoes(
+                "Layers",
+                request -> Map.of(
+                        "Layers",
+                        request.path("Layers")
+                                .valueStream()
+                                .map(arn -> Map.of("Arn", arn))
+                                .toList()));
         configuring(service.write(CreateFunctionRequest.class, this::create).creates(FUNCTION))
                 .rejects("CodeSigningConfigArn", "TenancyConfig", "PublishTo", "Code.SourceKMSKeyArn");
         configuring(service.write(UpdateFunctionConfigurationRequest.class, FunctionApi::updateConfiguration)

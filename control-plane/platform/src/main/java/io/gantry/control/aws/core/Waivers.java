@@ -1,0 +1,61 @@
+package io.gantry.control.aws.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.State;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Stores the rejections that the operator has waived, and the members that were accepted because of them. A waiver is
+ * named {@code service:Member.Path}, or by a CloudFormation type with an optional property.
+ */
+public final class Waivers {
+    public static final int LEVEL = 4;
+
+    /** Only the home account and region has rows. */
+    public static final ResourceType<Waiver> WAIVERS = ResourceType.of(
+                    "waivers", Waiver.class, "The waiver", "AlreadyExists")
+            .quota(200, "LimitExceededException")
+            .build();
+
+    public static final ResourceType<WaivedMember> MEMBERS = ResourceType.of(
+                    "waivers.members", WaivedMember.class, "The member", "AlreadyExists")
+            .build();
+
+    /** Words in the names of what decides who has access, protects traffic, or may hold a secret. */
+    private static final Pattern PROTECTED = Pattern.compile(
+            "(?i:auth(?!or$)|polic(y|ies)|permission|securitygroup|tls|ssl|certificate|transitencryption|password|credential"
+                    + "|codesigning|publicaccess|(?<!client)token|encryptioncontrol|userdata|presigned)|Acl|ACL|Grant|MFA|Mfa|UserGroup|^Domain");
+
+    public record Waiver(String name) {}
+
+    /**
+     * A member that a resource was given, without effect.
+     *
+     * @param echo the JSON that replies add to the description of the resource
+     */
+    public record WaivedMember(String waiver, String arn, String echo) {}
+
+    private Waivers() {}
+
+    public static void declare(Schema.Builder schema) {
+        WAIVERS.declare(schema);
+        MEMBERS.declare(schema);
+    }
+
+    public static List<String> names(State root) {
+        return WAIVERS.list(root, "").map(Resource::id).toList();
+    }
+
+    /** Whether a member, property or type is about authentication, security groups, policies or TLS. */
+    public static boolean isProtected(String name) {
+        return PROTECTED.matcher(name).find();
+    }
+
+    /** The sentence that follows a rejection which can be waived. */
+    public static String advice(String name) {
+        return "The operator can accept it without effect: gantry waivers add " + name;
+    }
+}
