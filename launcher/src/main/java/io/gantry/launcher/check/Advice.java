@@ -1,5 +1,7 @@
 package io.gantry.launcher.check;
 
+import io.gantry.control.aws.core.Waivers;
+import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -8,6 +10,8 @@ import java.util.TreeMap;
 final class Advice {
     static final String WITHOUT_EFFECT = "Keep it, but do not rely on it.";
     static final String CORRECT = "Correct or remove it; Gantry would reject it.";
+    static final String PROVIDE = "It runs only if your installation has what it needs.";
+    static final String COMPARE = "If this describes your resource, correct it.";
 
     private static final String DATABASE = " Or run it as an ECS service with an EBS volume.";
 
@@ -26,8 +30,30 @@ final class Advice {
     static String forTemplate(String type, boolean serviceIsServed) {
         return (serviceIsServed
                         ? "Gantry has the service but not this type: remove the resource, or give it a false condition."
-                        : "Move it to a stack on AWS, and pass its outputs as parameters; or skip it with the setting skipped-resource-types.")
-                + alternative(type);
+                        : "Move it to a stack on AWS, and pass its outputs as parameters.")
+                + alternative(type)
+                + (TypeWaivers.canWaive(type)
+                        ? " The operator can have stacks skip it: gantry waivers add " + type
+                        : "");
+    }
+
+    /** For a member of an operation such as {@code logs:CreateLogGroup}. */
+    static String forMember(String operation, String member) {
+        String waiver = Waivable.NAMES.get(operation + ' ' + member);
+        return "Remove it, or keep this resource on AWS." + (waiver == null ? "" : ' ' + Waivers.advice(waiver));
+    }
+
+    /**
+     * Holds the names of waivers by operation and member. Reading them starts a node, so it waits for the first use.
+     */
+    private static final class Waivable {
+        static final Map<String, String> NAMES = read();
+
+        private static Map<String, String> read() {
+            try (var node = new OfflineNode("us-east-1")) {
+                return node.waivers();
+            }
+        }
     }
 
     /** For a type such as aws_docdb_cluster. */

@@ -72,12 +72,11 @@ public final class CheckCommand implements Callable<Integer> {
             results.forEach(result -> print(result, out));
             if (results.stream().anyMatch(result -> result.error() == null)) {
                 out.printf(
-                        "%d run, %d only stored, %s%d missing.%s%n",
+                        "%d run, %d only stored, %s%s%d missing.%s%n",
                         count(findings, Verdict.RUNS),
                         count(findings, Verdict.STORED),
-                        count(findings, Verdict.UNCHECKED) > 0
-                                ? count(findings, Verdict.UNCHECKED) + " unchecked, "
-                                : "",
+                        countIfAny(findings, Verdict.UNCHECKED),
+                        countIfAny(findings, Verdict.UNDECIDED),
                         count(findings, Verdict.MISSING),
                         count(findings, Verdict.MISSING) > 0 ? " See docs/start/moving.md." : "");
             }
@@ -95,8 +94,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
         out.println(TerminalText.line(result.file()));
         for (Finding finding : result.findings().stream()
-                .filter(each -> each.verdict() != Verdict.RUNS
-                        || !(each.detail().isEmpty() || each.detail().endsWith(Finding.UNKNOWN_VALUES)))
+                .filter(each -> each.verdict() != Verdict.RUNS)
                 .sorted(Comparator.comparing(Finding::verdict).reversed())
                 .toList()) {
             out.println(TerminalText.line("  %-8s %s (%s)%s"
@@ -106,23 +104,34 @@ public final class CheckCommand implements Callable<Integer> {
                             finding.type(),
                             finding.detail().isEmpty() ? "" : ": " + finding.detail())));
             if (!finding.advice().isEmpty()) {
-                out.println(" ".repeat(11) + finding.advice());
+                out.println(TerminalText.line(" ".repeat(11) + finding.advice()));
             }
         }
-        List<String> excludes = TerraformCheck.excludes(result.findings());
-        if (!excludes.isEmpty()) {
-            out.println(TerminalText.line("  To apply the rest: tofu apply "
-                    + excludes.stream()
-                            .map(each -> "'" + each.replace("'", "'\\''") + "'")
-                            .collect(Collectors.joining(" "))));
-        }
-        long partial = result.findings().stream()
-                .filter(each -> each.detail().endsWith(Finding.UNKNOWN_VALUES))
-                .count();
-        if (partial > 0) {
-            out.printf("  %d partly checked, since %s%n", partial, Finding.UNKNOWN_VALUES);
+        if (!result.exclusions().dependents().isEmpty()) {
+            describe(result.exclusions()).forEach(line -> out.println(TerminalText.line(line)));
         }
         out.println();
+    }
+
+    private static List<String> describe(Exclusions exclusions) {
+        var lines = new ArrayList<String>();
+        lines.add("  To apply the rest: tofu apply "
+                + exclusions.arguments().stream()
+                        .map(each -> "'" + each.replace("'", "'\\''") + "'")
+                        .collect(Collectors.joining(" ")));
+        if (!exclusions.services().isEmpty()) {
+            lines.add("    The rest lacks these ECS services, so correct what they need instead: " + String.join(", ", exclusions.services()));
+        }
+        exclusions.dependents().forEach((address, dependents) -> {
+            if (!dependents.isEmpty()) {
+                lines.add("    Excluding %s also leaves out %s".formatted(address, String.join(", ", dependents)));
+            }
+        });
+        if (!exclusions.possibleDependents().isEmpty()) {
+            lines.add("    A plan does not show what local values and dynamic blocks refer to, so these may be left out too: " + String.join(", ", exclusions.possibleDependents()));
+        }
+        lines.add("    \"tofu plan\" with the same arguments lists what remains.");
+        return lines;
     }
 
     private static ObjectNode json(List<Checker.Result> results, List<Finding> findings) {
@@ -134,7 +143,10 @@ public final class CheckCommand implements Callable<Integer> {
         for (Checker.Result result : results) {
             ObjectNode file =
                     files.addObject().put("file", result.file().toString()).put("error", result.error());
-            TerraformCheck.excludes(result.findings()).forEach(file.putArray("arguments")::add);
+            result.exclusions().arguments().forEach(file.putArray("arguments")::add);
+            ObjectNode dependents = file.putObject("dependents");
+            result.exclusions().dependents().forEach((address, others) -> others.forEach(dependents.putArray(address)::add));
+            result.exclusions().possibleDependents().forEach(file.putArray("possibleDependents")::add);
             ArrayNode list = file.putArray("findings");
             result.findings()
                     .forEach(finding -> list.addObject()
@@ -145,6 +157,10 @@ public final class CheckCommand implements Callable<Integer> {
                             .put("advice", finding.advice()));
         }
         return report;
+    }
+
+    private static String countIfAny(List<Finding> findings, Verdict verdict) {
+        return count(findings, verdict) == 0 ? "" : "%d %s, ".formatted(count(findings, verdict), name(verdict));
     }
 
     private static long count(List<Finding> findings, Verdict verdict) {

@@ -38,7 +38,7 @@ public final class Checker {
 
     /** The findings of a file, or why it could not be checked. */
     public record Result(
-            Path file, List<Finding> findings, @Nullable String error) {}
+            Path file, List<Finding> findings, Exclusions exclusions, @Nullable String error) {}
 
     private final Map<String, String> parameters;
     private final Set<String> unusedParameters;
@@ -114,9 +114,9 @@ public final class Checker {
             return Optional.empty();
         }
         try {
-            List<Finding> findings = findings(text);
-            return findings != null
-                    ? Optional.of(new Result(file, findings, null))
+            Result result = checkText(file, text);
+            return result != null
+                    ? Optional.of(result)
                     : named ? Optional.of(failed(file, "is not " + KINDS)) : Optional.empty();
         } catch (TemplateException invalid) {
             return Optional.of(
@@ -124,21 +124,24 @@ public final class Checker {
         }
     }
 
-    private @Nullable List<Finding> findings(String text) {
+    private @Nullable Result checkText(Path file, String text) {
         JsonNode document = Documents.parse(text, text.stripLeading().startsWith("{") ? MAX_BYTES : Template.MAX_BYTES);
         if (document.has("format_version") && document.has("terraform_version")) {
-            return TerraformCheck.check(document);
+            var plan = new TerraformPlan(document);
+            List<Finding> findings = TerraformCheck.check(document, plan);
+            return new Result(file, findings, Exclusions.of(plan, findings), null);
         }
         if (document.has("AWSTemplateFormatVersion")
                 || document.path("Resources").isObject()) {
             Template template = Template.parse(text);
             unusedParameters.removeAll(template.parameters().keySet());
-            return TemplateCheck.check(template, parameters);
+            return new Result(file, TemplateCheck.check(template, parameters), Exclusions.NONE, null);
         }
-        return DefinitionCheck.checkFile(document);
+        List<Finding> findings = DefinitionCheck.checkFile(document);
+        return findings == null ? null : new Result(file, findings, Exclusions.NONE, null);
     }
 
     private static Result failed(Path file, String error) {
-        return new Result(file, List.of(), error);
+        return new Result(file, List.of(), Exclusions.NONE, error);
     }
 }

@@ -84,8 +84,6 @@ final class DefinitionCheck {
         ObjectNode request = definition.deepCopy().without("Tags");
         if (fillUnknown(request)) {
             validate(request, resource);
-        } else {
-            resource.partlyChecked();
         }
     }
 

@@ -13,13 +13,12 @@ import java.util.stream.Stream;
  * @param advice what to do; empty if nothing
  */
 public record Finding(Verdict verdict, String subject, String type, String detail, String advice) {
-    static final String UNKNOWN_VALUES = "some values are known only at deployment";
-
     /** From good to bad. */
     public enum Verdict {
         RUNS,
         STORED,
         UNCHECKED,
+        UNDECIDED,
         MISSING
     }
 
@@ -28,8 +27,9 @@ public record Finding(Verdict verdict, String subject, String type, String detai
         private final String subject;
         private final String type;
         private final Set<Finding> findings = new LinkedHashSet<>();
-        private String caveat = "";
-        private Verdict verdict = Verdict.RUNS;
+        private final Set<Finding> doubts = new LinkedHashSet<>();
+        private String condition = "";
+        private boolean incomplete;
 
         Resource(String subject, String type) {
             this.subject = subject;
@@ -44,28 +44,60 @@ public record Finding(Verdict verdict, String subject, String type, String detai
             findings.add(new Finding(Verdict.MISSING, subject, type, detail, advice));
         }
 
-        void partlyChecked() {
-            partlyChecked(UNKNOWN_VALUES);
+        /** Reports what the check cannot decide. What is missing makes that irrelevant. */
+        void undecided(String reason, String advice) {
+            doubts.add(new Finding(Verdict.UNDECIDED, subject, type, reason, advice));
         }
 
-        void partlyChecked(String reason) {
-            caveat = "partly checked, since " + reason;
+        /** Reports something outside the file that the resource uses. */
+        void needs(String what) {
+            undecided("it needs " + what, Advice.PROVIDE);
+        }
+
+        /** Makes the resource undecided. Another reason, if there is one, names what the request lacked. */
+        void incomplete() {
+            incomplete = true;
         }
 
         void unchecked(String reason) {
-            verdict = Verdict.UNCHECKED;
-            caveat = reason;
+            doubts.add(new Finding(Verdict.UNCHECKED, subject, type, reason, ""));
+        }
+
+        /** States that the resource may not be deployed, so that what it lacks is undecided. */
+        void onlyIf(String condition) {
+            this.condition = condition;
         }
 
         boolean hasMissing() {
             return findings.stream().anyMatch(finding -> finding.verdict() == Verdict.MISSING);
         }
 
-        /** A resource runs if nothing of it is missing. */
+        /** A resource runs if nothing of it is missing or undecided. */
         List<Finding> findings() {
-            Stream<Finding> runs =
-                    hasMissing() ? Stream.empty() : Stream.of(new Finding(verdict, subject, type, caveat, ""));
-            return Stream.concat(runs, findings.stream()).toList();
+            if (hasMissing()) {
+                return findings.stream().map(this::conditional).toList();
+            }
+            Stream<Finding> overall = doubts.isEmpty()
+                    ? Stream.of(
+                            incomplete
+                                    ? new Finding(
+                                            Verdict.UNDECIDED,
+                                            subject,
+                                            type,
+                                            "the check cannot build its whole request",
+                                            "")
+                                    : new Finding(Verdict.RUNS, subject, type, "", ""))
+                    : doubts.stream();
+            return Stream.concat(overall, findings.stream()).toList();
+        }
+
+        private Finding conditional(Finding finding) {
+            if (condition.isEmpty() || finding.verdict() != Verdict.MISSING) {
+                return finding;
+            }
+            String detail =
+                    "it is missing if " + condition + (finding.detail().isEmpty() ? "" : ": " + finding.detail());
+            return new Finding(Verdict.UNDECIDED, subject, type, detail, finding.advice());
         }
     }
 }

@@ -14,14 +14,18 @@ import tools.jackson.databind.JsonNode;
 
 /** Checks a request against the table of members, which derives from the declarations. */
 final class MemberCheck {
-    private record Rule(String text, String reason, List<String> members) {}
+    private record Rule(String operation, String text, String reason, List<String> members) {}
 
     private static final Map<String, List<Rule>> RULES = new HashMap<>();
 
     static {
         for (List<String> row : BundledTable.rows(MemberCheck.class, "members.tsv", "\t")) {
             RULES.computeIfAbsent(row.getFirst(), _ -> new ArrayList<>())
-                    .add(new Rule(row.get(1), row.get(2), List.of(row.get(3).split(" "))));
+                    .add(new Rule(
+                            row.getFirst(),
+                            row.get(1),
+                            row.get(2),
+                            List.of(row.get(3).split(" "))));
         }
     }
 
@@ -48,7 +52,7 @@ final class MemberCheck {
 
     private static void check(String member, Rule rule, JsonNode value, Finding.Resource resource) {
         if (rule.text().equals(MemberRules.REJECTED)) {
-            resource.missing(member + " is not supported", "Remove it, or keep this resource on AWS.");
+            resource.missing(member + " is not supported", Advice.forMember(rule.operation(), member));
         } else if (rule.text().equals(MemberRules.WITHOUT_EFFECT)) {
             resource.stored(rule.reason().isEmpty() ? member : member + ": " + rule.reason(), Advice.WITHOUT_EFFECT);
         } else if (value.isString()

@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
+import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
@@ -36,6 +37,7 @@ import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.launcher.text.Patience;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -134,6 +136,19 @@ final class OfflineNode implements AutoCloseable {
     Operation<?> operation(String name) {
         String[] parts = name.split(":", 2);
         return Check.present(catalog.find(parts[0], parts[1]), name);
+    }
+
+    /** The names of the waivers of members, by keys such as {@code logs:CreateLogGroup kmsKeyId}. */
+    Map<String, String> waivers() {
+        var names = new HashMap<String, String>();
+        for (Api api : catalog.apis()) {
+            for (String action : api.operations()) {
+                String name = api.signingName() + ':' + action;
+                Operation<?> operation = operation(name);
+                operation.waivable().forEach(path -> names.put(name + ' ' + path, operation.waiverOf(path)));
+            }
+        }
+        return names;
     }
 
     StackCalls calls(String stackId) {

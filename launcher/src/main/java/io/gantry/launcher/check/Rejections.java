@@ -9,9 +9,15 @@ final class Rejections {
     private static final Pattern UNSUPPORTED = Pattern.compile(
             "Gantry|\\((Unsupported\\w*|NotImplemented|SSLPolicyNotFound)\\)|is not supported|:aws:policy/|ECS_CLUSTER");
 
+    /** An error about how two resources suit each other, of which one may be a stand-in. */
+    private static final Pattern MISMATCH = Pattern.compile("stand-in|\\(UnsupportedProtocol\\)");
+
     /** What an installation may have, and the offline node lacks. */
     private static final Pattern ENVIRONMENT = Pattern.compile(
-            "AlreadyExists|NotFound|NoSuch|(?i:not (be )?found|(not|n't) exist|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |cannot be assumed|setting )");
+            "AlreadyExists|NotFound|NoSuch|LimitExceeded|TooMany|(?i:not (be )?found|(not|n't) exist|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |cannot be assumed|setting |associated load balancer)");
+
+    /** A member that the request lacks, which the check may have left out itself. */
+    private static final Pattern ABSENT = Pattern.compile("must not be null|\\((MissingParameter|MalformedXML)\\)");
 
     private Rejections() {}
 
@@ -19,10 +25,9 @@ final class Rejections {
      * Reports a failed call.
      *
      * @param exact whether the request was the one that a deployment makes; otherwise only an unsupported feature
-     *     counts
-     * @param literal whether it had no stand-in, so that the error is worth showing
+     *     counts as missing
      */
-    static void report(RuntimeException failure, boolean exact, boolean literal, Finding.Resource resource) {
+    static void report(RuntimeException failure, boolean exact, Finding.Resource resource) {
         String text = failure instanceof AwsServiceException error
                 ? "%s (%s)"
                         .formatted(
@@ -32,13 +37,16 @@ final class Rejections {
         if (resource.hasMissing()) {
             return;
         }
-        if (UNSUPPORTED.matcher(text).find()
-                || (exact && !ENVIRONMENT.matcher(text).find())) {
+        boolean unsupported = UNSUPPORTED.matcher(text).find()
+                && (exact || !MISMATCH.matcher(text).find());
+        if (unsupported || (exact && !ENVIRONMENT.matcher(text).find())) {
             resource.missing(text, Advice.CORRECT);
-        } else if (exact || literal) {
-            resource.partlyChecked("a new installation answers: " + text);
+        } else if (ENVIRONMENT.matcher(text).find()) {
+            resource.undecided("a new installation answers: " + text, Advice.PROVIDE);
+        } else if (ABSENT.matcher(text).find()) {
+            resource.incomplete();
         } else {
-            resource.partlyChecked();
+            resource.undecided("a request like the deployment's gets: " + text, Advice.COMPARE);
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -62,6 +63,10 @@ final class TemplateCheck {
             }
             var resource = new Finding.Resource(id, declared.type());
             findings.put(id, resource);
+            String condition = Objects.requireNonNull(bound.template().resources().get(id)).condition();
+            if (condition != null && !bound.conditions().containsKey(condition)) {
+                resource.onlyIf("the condition %s holds".formatted(condition));
+            }
             if (skipped.containsKey(id)) {
                 resource.stored(skipped.get(id), "");
             } else {

@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the resources of a template on an {@link OfflineNode}, without waiting for any. */
-final class TemplateRun implements Lookups, Providers {
+final class TemplateRun implements Providers {
     private static final String STACK = "check";
 
     private final OfflineNode node;
@@ -94,15 +94,15 @@ final class TemplateRun implements Lookups, Providers {
         String condition =
                 Objects.requireNonNull(bound.template().resources().get(id)).condition();
         if ((condition != null && !bound.conditions().containsKey(condition))
-                || declared.dependencies().stream()
-                        .anyMatch(each -> inexact.contains(each) || !created.containsKey(each))) {
+                || declared.dependencies().stream().anyMatch(each -> inexact.contains(each) || !created.containsKey(each))) {
             inexact.add(id);
         }
         try {
-            ObjectNode properties = DynamicReference.resolveAll(bound.properties(id, this), this);
+            var values = new Values(resource);
+            ObjectNode properties = DynamicReference.resolveAll(bound.properties(id, values), values);
             if (Lookups.hasUnknown(properties)) {
                 inexact.add(id);
-                standIns.fill(properties);
+                var _ = standIns.fill(properties, resource);
             }
             String token = UUID.randomUUID().toString();
             var stack = new ResourceContext.Stack(calls.stackId(), STACK, node.region(), id, Map.of(), Map.of());
@@ -118,32 +118,56 @@ final class TemplateRun implements Lookups, Providers {
             handler.configure(context);
             created.put(id, context);
         } catch (AwsServiceException | ResourceException | TemplateException rejected) {
-            Rejections.report(rejected, !inexact.contains(id), false, resource);
+            Rejections.report(rejected, !inexact.contains(id), resource);
         }
     }
 
-    @Override
-    public @Nullable String ref(String logicalId) {
-        ResourceContext context = created.get(logicalId);
-        return context == null ? null : context.id();
-    }
+    /** Supplies the values of one resource. What is outside the template is unknown, and makes it undecided. */
+    private final class Values implements Lookups {
+        private final Finding.Resource resource;
 
-    @Override
-    public @Nullable JsonNode attribute(String logicalId, String name) {
-        ResourceContext context = created.get(logicalId);
-        JsonNode value = context == null ? null : context.attributes().get(name);
-        // A list may be filled later, as a VPC's IPv6 ranges are.
-        return value != null && value.isArray() && value.isEmpty() ? null : value;
-    }
+        Values(Finding.Resource resource) {
+            this.resource = resource;
+        }
 
-    @Override
-    public List<String> zones(String region) {
-        return calls.zones(region);
-    }
+        @Override
+        public @Nullable String ref(String logicalId) {
+            ResourceContext context = created.get(logicalId);
+            return context == null ? null : context.id();
+        }
 
-    @Override
-    public String resolve(DynamicReference reference) {
-        return calls.resolve(reference);
+        @Override
+        public @Nullable JsonNode attribute(String logicalId, String name) {
+            ResourceContext context = created.get(logicalId);
+            JsonNode value = context == null ? null : context.attributes().get(name);
+            // A list may be filled later, as a VPC's IPv6 ranges are.
+            return value != null && value.isArray() && value.isEmpty() ? null : value;
+        }
+
+        @Override
+        public List<String> zones(String region) {
+            return calls.zones(region);
+        }
+
+        @Override
+        public @Nullable String importValue(String exportName) {
+            resource.needs("the export " + exportName);
+            return null;
+        }
+
+        @Override
+        public @Nullable String resolve(DynamicReference reference) {
+            try {
+                return calls.resolve(reference);
+            } catch (AwsServiceException | TemplateException absent) {
+                resource.needs(
+                        switch (reference) {
+                            case DynamicReference.Ssm parameter -> "the parameter " + parameter.name();
+                            case DynamicReference.Secret secret -> "the secret " + secret.secretId();
+                        });
+                return null;
+            }
+        }
     }
 
     @Override

@@ -122,7 +122,7 @@ class CheckCommandTest {
                      {"address": "aws_alb.a", "mode": "managed", "type": "aws_alb"}],
                    "child_modules": [{"resources": [
                      {"address": "module.m.aws_docdb_cluster.a", "mode": "managed", "type": "aws_docdb_cluster", "values": {"password": "secret"}},
-                     {"address": "module.m.late", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"proxy_configuration": []}},
+                     {"address": "module.m.late", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"family": "late", "proxy_configuration": []}},
                      {"address": "module.m.empty", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"container_definitions": "[]"}},
                      {"address": "module.m.service", "mode": "managed", "type": "aws_ecs_service", "values": {"load_balancer": [{"elb_name": "a"}]}}]}]}}}
                 """);
@@ -133,7 +133,7 @@ class CheckCommandTest {
                         "missing data.aws_eks_cluster.a",
                         "runs aws_alb.a",
                         "missing module.m.aws_docdb_cluster.a",
-                        "runs module.m.late partly checked, since some values are known only at deployment",
+                        "undecided module.m.late container_definitions is known only at deployment",
                         "missing module.m.empty Container list cannot be empty.",
                         "missing module.m.service loadBalancers.loadBalancerName is not supported");
     }
@@ -180,9 +180,9 @@ Resources:
                         "missing  Subnet",
                         "InvalidSubnet.Range",
                         "missing  Deny",
+                        "undecided Inner",
                         "stored   Flows",
-                        "1 partly checked",
-                        "4 run, 1 only stored, 2 missing.")
+                        "3 run, 1 only stored, 1 undecided, 2 missing.")
                 .doesNotContain("Vpc (");
     }
 
