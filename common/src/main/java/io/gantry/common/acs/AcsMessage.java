@@ -291,6 +291,9 @@ public sealed interface AcsMessage {
         /** The attribute of workers that serve {@link #CALLS}. */
         public static final String CALLS_CAPABILITY = "gantry.capability.task-calls";
 
+        /** Prints the TCP ports that a task listens on, as words such as "port 80". */
+        public static final String LISTENERS = "listeners";
+
         /** Carries a TCP connection to the loopback of a managed task. The command is the port. */
         public static final String PORT = "port";
 

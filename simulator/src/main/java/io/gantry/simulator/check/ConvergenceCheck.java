@@ -19,9 +19,9 @@ import java.util.TreeSet;
 
 /**
  * Checks that the installation converges after all faults are healed: a node leads, all nodes have applied the same
- * commands, all workers are connected, services have their desired tasks or are exempt, and exactly the containers of
- * running tasks run. With tasks that exit repeatedly this never all holds at once, so only a problem that persists over
- * consecutive samples counts.
+ * commands, all workers are connected, services have their desired tasks or are exempt and say why, and exactly the
+ * containers of running tasks run. With tasks that exit repeatedly this never all holds at once, so only a problem that
+ * persists over consecutive samples counts.
  */
 public final class ConvergenceCheck {
     private static final int PERSISTENT_SAMPLES = 12;
@@ -124,6 +124,19 @@ public final class ConvergenceCheck {
             return;
         }
         int desired = desired(service);
+        if (running < desired && state.level() >= Service.CAUSES_LEVEL && !exemptions.hasTrueReason(state, service)) {
+            current.put(
+                    "reason of " + service.key(),
+                    "%s runs %d of %d tasks, and no event gives a true reason: %s"
+                            .formatted(
+                                    service.key(),
+                                    running,
+                                    desired,
+                                    service.events().stream()
+                                            .limit(5)
+                                            .map(Service.Event::message)
+                                            .toList()));
+        }
         if ((running != desired || alive != desired) && !exemptions.isExempt(state, service)) {
             String event = service.events().isEmpty()
                     ? "no event"

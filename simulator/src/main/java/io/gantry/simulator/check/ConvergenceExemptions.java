@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.node.Image;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -37,6 +38,48 @@ final class ConvergenceExemptions {
             }
         }
         return false;
+    }
+
+    /** Whether an event since the service was last steady names a cause that holds now. */
+    boolean hasTrueReason(ClusterState state, Service service) {
+        List<String> events = service.events().stream()
+                .map(Service.Event::message)
+                .takeWhile(message -> !message.endsWith("has reached a steady state."))
+                .toList();
+        return service.deployments().isEmpty()
+                || service.deployments().stream()
+                        .flatMap(deployment -> trueReasons(state, service, deployment).stream())
+                        .anyMatch(reason -> events.stream().anyMatch(event -> event.contains(reason)));
+    }
+
+    /** Parts of the messages that would be true of a deployment. */
+    private static List<String> trueReasons(ClusterState state, Service service, Deployment deployment) {
+        var reasons = new ArrayList<String>();
+        if (deployment.stalled()) {
+            reasons.add("deployment failed: ");
+        }
+        TaskDefinitionRow definition = state.taskDefinitions().get(deployment.taskDefinition());
+        if (definition == null) {
+            return reasons;
+        }
+        if (!service.spec().placementConstraints().isEmpty()
+                || !hasRoom(state, service, definition.footprint())
+                || hasFullSubnet(state, service)) {
+            reasons.add("was unable to place a task");
+        }
+        for (ContainerDefinition container : definition.definition().containerDefinitions()) {
+            Image image = Image.of(container.image());
+            if (image.missing()) {
+                reasons.add("has tasks that fail to start");
+            }
+            if (image.lifeMillis() > 0) {
+                reasons.add("has tasks that stop");
+            }
+            if (image.healthMillis() > MAX_HEALTH_MILLIS || image.sickensMillis() > 0) {
+                reasons.addAll(List.of("failed container health checks", "to pass their health checks"));
+            }
+        }
+        return reasons;
     }
 
     /** Whether its tasks always fail to start, exit or are unhealthy. */

@@ -4,16 +4,20 @@ import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.TargetGroupConfig.HealthCheck;
 import io.gantry.worker.balancer.core.CheckResult;
 import io.gantry.worker.balancer.core.ProxyProtocol;
+import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.NetSocket;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /** Performs one health check, on a connection of its own. */
 final class HealthProbe {
@@ -55,8 +59,8 @@ final class HealthProbe {
     /** Uses a socket, since an HTTP client cannot send the PROXY header first. */
     private void overSocket(byte[] preface) {
         boolean tls = check.protocol() == Protocol.HTTPS;
-        network.connect(address, port, preface, tls).onFailure(_ -> fail()).onSuccess(socket -> {
-            socket.exceptionHandler(_ -> fail());
+        network.connect(address, port, preface, tls).onFailure(this::fail).onSuccess(socket -> {
+            socket.exceptionHandler(this::fail);
             if (tls || check.protocol() == Protocol.HTTP) {
                 get(socket);
             } else {
@@ -70,14 +74,14 @@ final class HealthProbe {
     private void get(NetSocket socket) {
         var head = new StringBuilder();
         deadline.future().onComplete(_ -> socket.close());
-        socket.closeHandler(_ -> fail());
+        socket.closeHandler(_ -> fail("connection closed without a response"));
         socket.handler(data -> {
             if (!result.future().isComplete()) {
                 Matcher status = STATUS.matcher(head.append(data.toString(StandardCharsets.ISO_8859_1)));
                 if (status.find()) {
                     complete(status.group(1));
                 } else if (head.length() > MAX_HEAD_BYTES) {
-                    fail();
+                    fail("response is not HTTP");
                 }
             }
         });
@@ -97,7 +101,7 @@ final class HealthProbe {
         result.future().onComplete(_ -> client.close());
         network.call(_ -> client.request(grpc ? HttpMethod.POST : HttpMethod.GET, port, address, path()))
                 .compose(request -> {
-                    request.exceptionHandler(_ -> fail()).putHeader("user-agent", USER_AGENT);
+                    request.exceptionHandler(this::fail).putHeader("user-agent", USER_AGENT);
                     // Five zero bytes are an empty gRPC message.
                     return grpc
                             ? request.putHeader("content-type", "application/grpc")
@@ -105,9 +109,9 @@ final class HealthProbe {
                                     .send(Buffer.buffer(new byte[5]))
                             : request.send();
                 })
-                .onFailure(_ -> fail())
+                .onFailure(this::fail)
                 .onSuccess(response -> {
-                    response.exceptionHandler(_ -> fail());
+                    response.exceptionHandler(this::fail);
                     if (grpc) {
                         response.endHandler(_ -> complete(Objects.requireNonNullElse(
                                 response.getTrailer("grpc-status"),
@@ -129,7 +133,18 @@ final class HealthProbe {
                         : CheckResult.FAILED);
     }
 
-    private void fail() {
-        result.tryComplete(CheckResult.FAILED);
+    private void fail(Throwable failure) {
+        fail(
+                switch (failure) {
+                    case ConnectTimeoutException _ -> "connection timed out";
+                    case ConnectException _ -> "connection refused";
+                    case NoRouteToHostException _ -> "no route to the target";
+                    case SSLException _ -> "TLS handshake failed";
+                    default -> "connection failed";
+                });
+    }
+
+    private void fail(String cause) {
+        result.tryComplete(CheckResult.failed(cause + " on port " + port));
     }
 }

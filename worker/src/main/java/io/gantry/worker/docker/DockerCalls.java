@@ -68,7 +68,8 @@ final class DockerCalls implements ContainerStreams.Calls {
         Objects.requireNonNull(calls).connect(pid(engineId), port, node);
     }
 
-    private long pid(String container) throws IOException {
+    @Override
+    public long pid(String container) throws IOException {
         InspectContainerResponse found = client.inspectContainerCmd(container).exec();
         return PauseContainers.pid(found.getId(), found);
     }

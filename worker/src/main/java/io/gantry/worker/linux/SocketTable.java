@@ -57,9 +57,14 @@ public final class SocketTable {
 
     /** The sockets of this network namespace that take packets from any client. */
     public static List<Row> servers(boolean udp) throws IOException {
+        return servers(Path.of("/proc/net"), udp);
+    }
+
+    /** The same for the namespace that has these tables, such as {@code /proc/1/net}. */
+    public static List<Row> servers(Path tables, boolean udp) throws IOException {
         var servers = new ArrayList<Row>();
         for (String name : udp ? List.of("udp", "udp6") : List.of("tcp", "tcp6")) {
-            try (Stream<String> lines = Files.lines(Path.of("/proc/net", name))) {
+            try (Stream<String> lines = Files.lines(tables.resolve(name))) {
                 Stream<Row> rows = lines.skip(1).map(Row::parse);
                 // The listeners come before the connections, which can be many.
                 (udp ? rows.filter(row -> row.state().equals(UDP_UNCONNECTED)) : rows.takeWhile(Row::listens))

@@ -60,6 +60,9 @@ public interface ContainerStreams {
 
         /** Relays a connection to a port of an engine, until either end closes it. */
         void connect(String engineId, int port, StreamPeer node) throws IOException;
+
+        /** The id of a running container's first process. */
+        long pid(String runtimeId) throws IOException;
     }
 
     /** Null if this runtime serves none. */

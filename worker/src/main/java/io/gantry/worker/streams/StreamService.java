@@ -11,6 +11,7 @@ import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerStreams.ExecRequest;
 import io.gantry.worker.runtime.ContainerStreams.LogsRequest;
+import io.gantry.worker.runtime.StreamPeer;
 import io.gantry.worker.session.RequestSigner;
 import io.gantry.worker.session.VertxTrust;
 import io.vertx.core.Vertx;
@@ -20,6 +21,9 @@ import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -167,6 +171,11 @@ public final class StreamService implements AutoCloseable {
                 calls.connect(runtimeId(order), Integer.parseInt(order.command().getFirst()), socket);
                 return new StreamControl.Exit(0);
             }
+            if (order.kind().equals(GantryStreamMessage.LISTENERS) && calls != null) {
+                byte[] ports = TaskListeners.describe(pids(order, calls)).getBytes(StandardCharsets.UTF_8);
+                socket.write(StreamPeer.Output.STDOUT, ports, ports.length);
+                return new StreamControl.Exit(0);
+            }
             if (!order.kind().equals(GantryStreamMessage.LOGS)) {
                 throw new IOException("This worker does not know streams of the kind %s.".formatted(order.kind()));
             }
@@ -179,6 +188,20 @@ public final class StreamService implements AutoCloseable {
             log.atWarn().setCause(failure).addKeyValue("task", order.taskArn()).log("a stream failed");
             return new StreamControl.Failure("The worker failed: " + failure);
         }
+    }
+
+    private List<Long> pids(GantryStreamMessage order, ContainerStreams.Calls calls) throws IOException {
+        LocalTask task = tasks.apply(order.taskArn());
+        var pids = new ArrayList<Long>();
+        for (LocalContainer container : task == null ? List.<LocalContainer>of() : task.containers()) {
+            if (container.phase() == Phase.RUNNING && container.runtimeId() != null) {
+                pids.add(calls.pid(container.runtimeId()));
+            }
+        }
+        if (pids.isEmpty()) {
+            throw new IOException("No container of the task runs.");
+        }
+        return pids;
     }
 
     private int exec(GantryStreamMessage order, StreamSocket socket) throws IOException, InterruptedException {

@@ -282,6 +282,7 @@ final class HttpForwardingTest {
                 .extracting(TargetReport::reason)
                 .containsExactly(null, "Target.ResponseCodeMismatch", "Target.Timeout", "Target.FailedHealthChecks");
         assertThat(reports.get(1).description()).isEqualTo("Health checks failed with these codes: [404]");
+        assertThat(reports.get(3).description()).matches("Health checks failed: connection refused on port [0-9]+");
         assertThat(bodies(4)).containsOnly("good");
         balancer.serve(
                 Protocol.HTTP, new TargetGroupConfig("g", Protocol.HTTP, "HTTP1", Map.of(), check, List.of(wrong)));

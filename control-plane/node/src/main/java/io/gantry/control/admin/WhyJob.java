@@ -65,7 +65,7 @@ final class WhyJob {
         return plan.unplaced() == 0
                 ? "it has only just come: there is room, and it is being placed."
                 : "no container instance meets all of its requirements. "
-                        + plan.reason(job.ask().launchType());
+                        + plan.reason(state, job.ask().launchType());
     }
 
     /** Null if it is its turn. */

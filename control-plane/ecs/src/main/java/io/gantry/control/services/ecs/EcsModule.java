@@ -105,7 +105,7 @@ public final class EcsModule implements ServiceModule {
                 node.waiting());
         Timers leader = loops.leader();
         scaling = ManagedScalingStep.loop(node);
-        balancers = new BalancerLoop(replica, commands, clock, leader, domains);
+        balancers = new BalancerLoop(replica, commands, clock, leader, domains, taskCommands);
         var grace = new ReconnectGrace(replica, clock, leader);
         grace.start();
         controllers = new EcsControllers(

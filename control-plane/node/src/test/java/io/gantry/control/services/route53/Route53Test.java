@@ -272,6 +272,32 @@ final class Route53Test {
     }
 
     @Test
+    void aWriteIsRejectedIfAWorkerCouldNotHoldTheZones() {
+        VPC first = vpc(TestNode.REGION);
+        zone = create("example.com", first);
+        String text = ("\"" + "x".repeat(247) + "\" ").repeat(16);
+        IntFunction<Change> record = i -> change("CREATE", set("n" + i + ".example.com", "TXT", text));
+        // 240 records of about 4,150 bytes fit eight times in 8 MiB, and not nine times.
+        IntStream.range(0, 30)
+                .forEach(i -> submit(
+                        IntStream.range(8 * i, 8 * i + 8).mapToObj(record).toArray(Change[]::new)));
+        IntStream.range(0, 7)
+                .forEach(_ ->
+                        dns.associateVPCWithHostedZone(r -> r.hostedZoneId(zone).vpc(vpc(TestNode.REGION))));
+        VPC ninth = vpc(TestNode.REGION);
+        assertRejected(
+                "LimitsExceeded",
+                "it may use 8192 KiB",
+                () -> dns.associateVPCWithHostedZone(r -> r.hostedZoneId(zone).vpc(ninth)));
+        assertRejected(
+                "InvalidChangeBatch",
+                "once for each VPC",
+                () -> IntStream.range(240, 260).forEach(i -> submit(record.apply(i))));
+
+        submit(change("DELETE", set("n0.example.com", "TXT", text)), record.apply(300));
+    }
+
+    @Test
     void aZoneKeepsItsSoaAndNsAndIsDeletedOnlyWhenEmpty() {
         ResourceRecordSet ns = dns.listResourceRecordSets(r -> r.hostedZoneId(zone))
                 .resourceRecordSets()

@@ -15,9 +15,6 @@ import java.util.TreeMap;
  * and what one leaves is divided among the others. Pure.
  */
 final class ZoneBudget {
-    /** Half of the largest message that a worker accepts. */
-    static final long MAX_BYTES = 8 << 20;
-
     /** A zone in one name server, which has its own copy. */
     record Use(String account, String key, long bytes) {}
 

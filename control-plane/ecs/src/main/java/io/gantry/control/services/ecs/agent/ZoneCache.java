@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.agent.ZoneBudget.Use;
 import io.gantry.control.services.elb.core.SharedBalancers;
 import io.gantry.control.services.route53.core.RecordSource;
 import io.gantry.control.services.route53.core.RenderedZone;
+import io.gantry.control.services.route53.core.ZoneQuota;
 import io.gantry.control.services.route53.core.ZoneRenderer;
 import io.gantry.control.services.route53.core.ZoneRow;
 import io.gantry.control.services.servicediscovery.core.NamespaceRecords;
@@ -133,7 +134,7 @@ public final class ZoneCache {
             all.addAll(resolver.privateZones());
             all.addAll(resolver.publicZones());
         }
-        Set<Use> exceeding = ZoneBudget.exceeding(all.stream().map(Sized::use).toList(), ZoneBudget.MAX_BYTES);
+        Set<Use> exceeding = ZoneBudget.exceeding(all.stream().map(Sized::use).toList(), ZoneQuota.MAX_BYTES);
         var zones = new TreeMap<String, Zone>();
         for (Sized each : all) {
             Zone zone = each.rendered().zone();

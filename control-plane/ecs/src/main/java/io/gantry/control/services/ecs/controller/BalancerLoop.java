@@ -11,6 +11,7 @@ import io.gantry.control.services.acm.core.AcmeDomain;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
+import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class BalancerLoop implements Controller {
     private final CommandLog commands;
     private final Clock clock;
     private final Timers timers;
+    private final TaskCommands workers;
     private final List<AcmeDomain> domains;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean leading;
@@ -38,7 +40,14 @@ public final class BalancerLoop implements Controller {
     private State planned = State.EMPTY;
     private Timers.Timer periodic = () -> {};
 
-    public BalancerLoop(Replica replica, CommandLog commands, Clock clock, Timers timers, List<AcmeDomain> domains) {
+    public BalancerLoop(
+            Replica replica,
+            CommandLog commands,
+            Clock clock,
+            Timers timers,
+            List<AcmeDomain> domains,
+            TaskCommands workers) {
+        this.workers = workers;
         this.domains = domains;
         this.replica = replica;
         this.commands = commands;
@@ -98,7 +107,10 @@ public final class BalancerLoop implements Controller {
         periodic.cancel();
         if (!plan.isEmpty()) {
             inFlight = true;
-            var _ = CompletableFuture.allOf(plan.stream().map(commands::submit).toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(plan.stream()
+                            .map(command ->
+                                    ListeningPorts.add(command, state, workers).thenCompose(commands::submit))
+                            .toArray(CompletableFuture<?>[]::new))
                     .whenComplete((_, failure) -> timers.run(() -> {
                         if (failure != null) {
                             planned = State.EMPTY;

@@ -39,11 +39,12 @@ record StreamRequest(
         LOGS,
         EXEC,
         CALLS,
-        PORT;
+        PORT,
+        LISTENERS;
 
         private Set<String> parameters() {
             return switch (this) {
-                case CALLS, PORT -> Set.of();
+                case CALLS, PORT, LISTENERS -> Set.of();
                 case LOGS -> Set.of("cluster", "task", "container", "follow", "tail", "since", "timestamps");
                 case EXEC -> Set.of("cluster", "task", "container", "command", "tty", "columns", "rows");
             };

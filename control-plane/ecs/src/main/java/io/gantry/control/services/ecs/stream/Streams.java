@@ -273,6 +273,7 @@ public final class Streams implements AutoCloseable {
                     case EXEC -> GantryStreamMessage.EXEC;
                     case CALLS -> GantryStreamMessage.CALLS;
                     case PORT -> GantryStreamMessage.PORT;
+                    case LISTENERS -> GantryStreamMessage.LISTENERS;
                 },
                 target.taskArn(),
                 target.container(),

@@ -81,6 +81,11 @@ public final class TaskCommands {
                 timeout);
     }
 
+    /** The ports that a task listens on, in words. It fails on a worker that cannot tell. */
+    public CompletableFuture<String> listeners(AccountRegion region, Task task, Duration timeout) {
+        return open(region, streamRequest(StreamRequest.Kind.LISTENERS, task, List.of(), null), new byte[0], timeout);
+    }
+
     /** False in a node without a network. */
     public boolean isBound() {
         return streams != null;

@@ -14,6 +14,7 @@ import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.route53.core.ChangeRecords;
 import io.gantry.control.services.route53.core.RecordRow;
 import io.gantry.control.services.route53.core.RecordSource;
+import io.gantry.control.services.route53.core.ZoneQuota;
 import io.gantry.control.services.route53.core.ZoneRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,8 @@ public record RecordSets(List<RecordSource> sources) {
                 problems.add(String.valueOf(invalid.getMessage()));
             }
         }
+        ZoneQuota.problem(context.scope().root(), context.region().account(), zone, changes)
+                .ifPresent(problems::add);
         if (!problems.isEmpty()) {
             throw AwsErrors.of(ChangeRecords.invalid(problems));
         }

@@ -14,6 +14,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.route53.core.ZoneQuota;
 import io.gantry.control.services.route53.core.ZoneRecords;
 import io.gantry.control.services.route53.core.ZoneRow;
 import java.util.ArrayList;
@@ -108,6 +109,15 @@ public final class VpcAssociations {
             if (vpcs.size() > MAX_VPCS) {
                 throw AwsErrors.of(
                         "LimitsExceeded", "A hosted zone can be associated with at most %d VPCs.".formatted(MAX_VPCS));
+            }
+            if (vpcs.size() > zone.vpcs().size()) {
+                ZoneQuota.problemOfCopy(
+                                context.scope().root(),
+                                context.region().account(),
+                                new ZoneRecords(context.state(), row))
+                        .ifPresent(problem -> {
+                            throw AwsErrors.of("LimitsExceeded", problem);
+                        });
             }
             return row.withModel(zone.withVpcs(vpcs));
         });

@@ -112,13 +112,20 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 return result.failed("Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
             }
             String waitReason = context.waitReason();
+            if (waitReason == null && next == Step.STABILIZE && result.isSilent()) {
+                waitReason = context.slowReason();
+            }
             if (next == Step.STABILIZE && waitReason != null) {
                 return result.waiting(run.mask(secrets(input, previous)).apply(waitReason));
             }
             return next == null ? result.completed(input.skipReason()) : result.continueAt(next);
         } catch (RuntimeException failure) {
             if (PhaseRun.isTransient(failure) && (age <= MAX_CHANGE_MILLIS || !run.owns(row))) {
-                throw failure;
+                ResourceRow explained = run.owns(row) ? retrying(row, failure, secrets(input, previous)) : row;
+                if (explained.equals(row)) {
+                    throw failure;
+                }
+                return explained;
             }
             if (change.action() == Action.DELETE
                     && age
@@ -129,11 +136,19 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                     && DEPENDENCY_ERROR
                             .matcher(error.awsErrorDetails().errorCode())
                             .matches()) {
-                return row;
+                return retrying(row, failure, secrets(input, previous));
             }
             return (context == null ? run.transitions(row) : result(row, context))
                     .failed(run.reason(failure, secrets(input, previous)));
         }
+    }
+
+    private ResourceRow retrying(ResourceRow row, RuntimeException failure, Stream<String> secrets) {
+        ResourceTransitions transitions = run.transitions(row);
+        return transitions.isSilent() && failure instanceof AwsServiceException error
+                ? transitions.explained(run.mask(secrets)
+                        .apply("Trying again: " + error.awsErrorDetails().errorMessage()))
+                : row;
     }
 
     private @Nullable ResourceInput previous(Change change, ResourceInput input) {

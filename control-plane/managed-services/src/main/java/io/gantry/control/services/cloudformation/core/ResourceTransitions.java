@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the next row of a resource from the result of a step. */
 public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) {
     private static final int MAX_REASON_LENGTH = 2000;
+    private static final long MAX_SILENCE_MILLIS = 30_000;
 
     /** The phase needs no call; dependencies and policies may still have changed. */
     public ResourceRow unchanged() {
@@ -136,10 +137,24 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
 
     /** Continues to poll, with an event unless the last one gave the same reason. */
     public ResourceRow waiting(String reason) {
-        ResourceRow next = continueAt(Step.STABILIZE);
-        return row.report() != null && reason.equals(row.report().reason())
-                ? next
-                : report(next, row.subject(), verb(change().action()) + "_IN_PROGRESS", reason);
+        return new ResourceTransitions(continueAt(Step.STABILIZE), phase, nowMillis).explained(reason);
+    }
+
+    /** Whether the last event is so old that the user is owed the reason of the wait. */
+    public boolean isSilent() {
+        return row.report() == null || nowMillis - row.report().atMillis() >= MAX_SILENCE_MILLIS;
+    }
+
+    /** Stays at the current step, with an event unless the last one gave the same reason. */
+    public ResourceRow explained(String reason) {
+        String text = shortened(reason);
+        return row.report() != null && text.equals(row.report().reason())
+                ? row
+                : report(row, row.subject(), verb(change().action()) + "_IN_PROGRESS", text);
+    }
+
+    private static String shortened(String reason) {
+        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
     }
 
     public ResourceRow completed(@Nullable String reason) {
@@ -156,7 +171,7 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
 
     /** Fails the change, or the resource before a change has begun. */
     public ResourceRow failed(String reason) {
-        String text = reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
+        String text = shortened(reason);
         PhysicalResource current = row.instances().current();
         if (row.change() == null) {
             String type =

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
@@ -69,6 +70,7 @@ public final class ResourceContext {
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private String id;
     private @Nullable String waitReason;
+    private Supplier<String> slowReason = () -> "Waiting for the resource to reach its state.";
 
     /** Takes properties from {@link ResourceHandler#prepare}, and an empty id before creation. */
     public ResourceContext(
@@ -181,6 +183,16 @@ public final class ResourceContext {
 
     public @Nullable String waitReason() {
         return waitReason;
+    }
+
+    /** Returns {@code done}. If the wait gets long, the stack's events say the reason, which is computed only then. */
+    public boolean until(boolean done, Supplier<String> reason) {
+        slowReason = reason;
+        return done;
+    }
+
+    public String slowReason() {
+        return slowReason.get();
     }
 
     /** Fills a builder from the properties. */

@@ -104,6 +104,10 @@ final class CustomTypes {
     private static @Nullable JsonNode poll(ResourceContext context, ObjectNode request) {
         String response =
                 context.providers().poll(context.properties().required("ServiceToken"), request, timeout(context));
+        context.until(
+                response != null,
+                () -> "Waiting for %s to send its response. Its log may say why it has not."
+                        .formatted(context.properties().required("ServiceToken")));
         try {
             return response == null ? null : JsonMapper.shared().readTree(response);
         } catch (JacksonException malformed) {

@@ -114,7 +114,7 @@ final class StackTypes {
                 ? StackStatus.fromValue(stack.stackStatusAsString().replace("_CLEANUP_IN_PROGRESS", ""))
                 : stack.stackStatus();
         if (status.name().endsWith("_IN_PROGRESS")) {
-            return false;
+            return context.until(false, () -> waitReason(stack));
         }
         if (status != StackStatus.CREATE_COMPLETE
                 && status != StackStatus.UPDATE_COMPLETE
@@ -141,7 +141,11 @@ final class StackTypes {
         if (stack.stackStatus() == StackStatus.DELETE_FAILED) {
             throw failure(context, stack, "deleted");
         }
-        return stack.stackStatus() == StackStatus.DELETE_COMPLETE;
+        return context.until(stack.stackStatus() == StackStatus.DELETE_COMPLETE, () -> waitReason(stack));
+    }
+
+    private static String waitReason(Stack stack) {
+        return "Waiting for the nested stack %s, whose events say more.".formatted(stack.stackName());
     }
 
     /** Has the reason of the first resource that failed in the stack's latest operation. */

@@ -136,7 +136,7 @@ final class TableType {
         TableDescription table = describe(context);
         if (!RequestMembers.texts(table, "TableStatus", INDEXES + ".IndexStatus").stream()
                 .allMatch("ACTIVE"::equals)) {
-            return false;
+            return context.until(false, () -> "Waiting for the table engine to make the table and its indexes active.");
         }
         CreateTableRequest wanted =
                 context.request(CreateTableRequest.builder()).build();

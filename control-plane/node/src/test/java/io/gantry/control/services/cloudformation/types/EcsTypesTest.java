@@ -74,6 +74,23 @@ class EcsTypesTest {
     }
 
     @Test
+    void aStackSaysAfterThirtySecondsWhyItsServiceHasNoTask() {
+        String unplaced = stacks.begin("a", template("LaunchType: EC2"));
+        String broken = stacks.begin("b", template(FARGATE), "Image=broken");
+        node.time.advance(Duration.ofSeconds(25));
+        assertThat(stacks.events(unplaced).getLast().resourceStatusReason()).isEqualTo("Resource creation Initiated");
+
+        node.time.advance(Duration.ofSeconds(15));
+        assertThat(stacks.events(unplaced).getLast().resourceStatusReason())
+                .contains("No Container Instances were found in your cluster.");
+        assertThat(stacks.events(broken).getLast().resourceStatusReason()).contains("has tasks that fail to start");
+
+        int count = stacks.events(unplaced).size();
+        node.time.advance(Duration.ofMinutes(5));
+        assertThat(stacks.events(unplaced)).hasSize(count);
+    }
+
+    @Test
     void aServiceIsSteadyAfterEachChangeAndKeepsItsScaledCount() {
         var first = stacks.deploy(
                         "s",

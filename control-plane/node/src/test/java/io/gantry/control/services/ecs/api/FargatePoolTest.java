@@ -86,6 +86,8 @@ class FargatePoolTest {
         fixture.worker("demo", POOL);
         fixture.worker("demo", "gantry.fargate-pool=processes", "gantry.fargate-pool.account." + TENANT);
         assertThat(run(tenant).tasks()).isEmpty();
+        assertThat(run(tenant).failures().getFirst().reason())
+                .contains("gantry.fargate-pool.account." + TENANT + "=yes");
 
         fixture.worker("demo", POOL, "gantry.fargate-pool.account." + TENANT);
         assertThat(run(tenant).tasks()).hasSize(1);

@@ -192,7 +192,7 @@ final class RunTask {
         }
         EcsArns names = EcsArns.of(state);
         if (refusals.isEmpty() && empty.isEmpty() && capacity.isFargate()) {
-            return List.of(RunTaskFailures.noFargate(names, definition.key()));
+            return List.of(RunTaskFailures.noFargate(state, definition.key()));
         }
         Stream<Failure> instances = refusals.values().stream()
                 .sorted(Comparator.comparing(Refusal::reason).reversed())

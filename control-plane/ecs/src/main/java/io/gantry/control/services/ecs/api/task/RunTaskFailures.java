@@ -2,6 +2,8 @@ package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.core.schedule.Refusal;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.List;
 import software.amazon.awssdk.services.ecs.model.Failure;
@@ -24,11 +26,8 @@ final class RunTaskFailures {
     }
 
     /** The failure when no container instance serves Fargate. */
-    static Failure noFargate(EcsArns names, TaskDefinitionKey definition) {
-        return failure(
-                names.taskDefinition(definition),
-                "Capacity is unavailable at this time. Please try again later or in a different"
-                        + " availability zone");
+    static Failure noFargate(ClusterState state, TaskDefinitionKey definition) {
+        return failure(EcsArns.of(state).taskDefinition(definition), FargatePool.unavailable(state));
     }
 
     private static Failure failure(String arn, String reason) {

@@ -89,7 +89,7 @@ public final class DrainMoves {
                 : blocked(
                         task,
                         "no other container instance can take it. Reason: "
-                                + plan.reason(Launches.launchType(service.spec())));
+                                + plan.reason(state, Launches.launchType(service.spec())));
     }
 
     /**

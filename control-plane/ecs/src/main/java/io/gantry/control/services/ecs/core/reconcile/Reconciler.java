@@ -131,7 +131,7 @@ public final class Reconciler {
         SplitPlan plan = SplitPlan.of(state, demand(state, earlier, definition, count), split(earlier, own), random);
         String eventMessage = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
         if (plan.places().isEmpty()
-                && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis()))) {
+                && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis(), state.level()))) {
             return null;
         }
         return new CommitPlan(
@@ -143,7 +143,7 @@ public final class Reconciler {
                 eventMessage,
                 number,
                 List.of(),
-                plan.unplaced() > 0 ? plan.reasonCode(Launches.launchType(earlier.spec())) : null,
+                plan.unplaced() > 0 ? plan.reasonCode(state, Launches.launchType(earlier.spec())) : null,
                 null);
     }
 
@@ -167,7 +167,8 @@ public final class Reconciler {
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
         String eventMessage =
                 chosen.obstacle() != null ? chosen.obstacle() : eventMessage(plan, stops, preemption.coveredTasks());
-        boolean isRecent = eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis());
+        boolean isRecent =
+                eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis(), state.level());
         if (starts.isEmpty()
                 && stops.isEmpty()
                 && preemption.evictions().isEmpty()
@@ -186,7 +187,7 @@ public final class Reconciler {
                 Lanes.number(service),
                 preemption.evictions(),
                 plan.unplaced() > preemption.coveredTasks()
-                        ? plan.reasonCode(Launches.launchType(service.spec()))
+                        ? plan.reasonCode(state, Launches.launchType(service.spec()))
                         : null,
                 chosen.reservation());
     }
@@ -293,6 +294,6 @@ public final class Reconciler {
         }
         return "was unable to place a task because no container instance met all of its"
                 + " requirements. Reason: "
-                + plan.reason(Launches.launchType(service.spec()));
+                + plan.reason(state, Launches.launchType(service.spec()));
     }
 }

@@ -41,7 +41,9 @@ public final class RolloutBlockers {
     static @Nullable String unreported(ClusterState state, ServiceTasks serviceTasks) {
         return new RolloutBlockers(state, serviceTasks)
                 .list(ServiceTasks.UNCHECKED_HEALTHY_MILLIS, SLOW_MILLIS).stream()
-                        .filter(sentence -> !serviceTasks.service().hasRecentEvent(sentence, serviceTasks.nowMillis()))
+                        .filter(sentence -> !serviceTasks
+                                .service()
+                                .hasRecentEvent(sentence, serviceTasks.nowMillis(), state.level()))
                         .findFirst()
                         .orElse(null);
     }

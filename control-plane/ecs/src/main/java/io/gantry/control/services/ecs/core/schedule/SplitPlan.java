@@ -5,6 +5,7 @@ import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.capacity.Split;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,12 +123,12 @@ public record SplitPlan(
     }
 
     /** The code of RunTask's failures for {@link #reason}; the reason itself if it has no code. */
-    public String reasonCode(String launchType) {
+    public String reasonCode(ClusterState state, String launchType) {
         if (lacksFargate(launchType)) {
             return "RESOURCE:FARGATE";
         }
         Refusal closest = empty.isEmpty() ? closest() : null;
-        return closest == null ? reason(launchType) : closest.reason().code();
+        return closest == null ? reason(state, launchType) : closest.reason().code();
     }
 
     private boolean lacksFargate(String launchType) {
@@ -135,10 +136,9 @@ public record SplitPlan(
     }
 
     /** Why not all found a place, in the words of service events. */
-    public String reason(String launchType) {
+    public String reason(ClusterState state, String launchType) {
         if (lacksFargate(launchType)) {
-            return "Capacity is unavailable at this time. Please try again later or in a different"
-                    + " availability zone.";
+            return FargatePool.unavailable(state);
         }
         if (!empty.isEmpty()) {
             return "No Container Instances were found in your capacity provider.";

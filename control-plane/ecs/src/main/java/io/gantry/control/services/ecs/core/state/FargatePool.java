@@ -59,6 +59,22 @@ public final class FargatePool {
                         && worker.attributes().containsKey(ACCOUNT_ATTRIBUTE + account));
     }
 
+    /** Why a Fargate task of this account finds no worker at all; it begins with AWS's words. */
+    public static String unavailable(ClusterState state) {
+        InstallationIdentity realm = state.realm();
+        boolean admitted = realm == null
+                || state.state().accounts().size() <= 1
+                || state.workers()
+                        .values()
+                        .anyMatch(worker -> worker.attributes().containsKey(ATTRIBUTE));
+        return "Capacity is unavailable at this time. "
+                + (admitted
+                        ? "No active worker offers Fargate. The operator can start one, or end a drain."
+                        : ("No worker of the Fargate pool admits the account %1$s. The operator admits an account"
+                                        + " other than the installation's own with the worker attribute %2$s%1$s=yes.")
+                                .formatted(realm.account(), ACCOUNT_ATTRIBUTE));
+    }
+
     /** Whether a worker or proxy is open to accounts other than home. */
     public static boolean isShared(Worker worker) {
         return worker.attributes().keySet().stream().anyMatch(name -> name.startsWith(ACCOUNT_ATTRIBUTE));

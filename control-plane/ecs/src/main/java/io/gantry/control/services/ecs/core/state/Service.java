@@ -92,6 +92,11 @@ public record Service(
     /** As many as ECS keeps. */
     public static final int MAX_EVENTS = 100;
 
+    /** The feature level from which each shortfall of tasks has an event with its cause. */
+    public static final int CAUSES_LEVEL = 4;
+
+    public static final String STEADY = "has reached a steady state.";
+
     /** An event is not repeated for so long. */
     private static final long EVENT_REPEAT_MILLIS = 6L * 60 * 60 * 1000;
 
@@ -334,10 +339,15 @@ public record Service(
                 : "(service " + key.name() + ") " + sentence;
     }
 
-    /** Whether a recent event has the same message, so that it need not be written again. */
-    public boolean hasRecentEvent(String sentence, long nowMillis) {
+    /**
+     * Whether a recent event has the same message, so that it need not be written again. From {@link #CAUSES_LEVEL} on,
+     * only events after the last steady state count, so that a cause which returns is reported again.
+     */
+    public boolean hasRecentEvent(String sentence, long nowMillis, int level) {
         String message = message(sentence);
+        String steady = message(STEADY);
         return events().stream()
+                .takeWhile(event -> level < CAUSES_LEVEL || !event.message().equals(steady))
                 .anyMatch(event ->
                         event.message().equals(message) && event.createdAtMillis() + EVENT_REPEAT_MILLIS > nowMillis);
     }

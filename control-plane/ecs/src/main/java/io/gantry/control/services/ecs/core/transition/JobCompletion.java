@@ -111,6 +111,6 @@ final class JobCompletion {
         return plan.unplaced() == 0
                 ? "others came before it."
                 : "no container instance met all of its requirements. Reason: "
-                        + plan.reason(demand.capacity().launchType());
+                        + plan.reason(edit.before, demand.capacity().launchType());
     }
 }

@@ -16,8 +16,10 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
@@ -97,6 +99,21 @@ final class ServiceEventWriter {
                 EventDetail.of(Action.SERVICE_TASK_START_IMPAIRED));
     }
 
+    void notStarted(ServiceKey key, Task task) {
+        if (edit.before.level() >= Service.CAUSES_LEVEL && !StopCause.EXITED.equals(task.stopCode())) {
+            String cause = task.containers().stream()
+                    .flatMap(container -> Stream.ofNullable(container.reason()))
+                    .filter(reason -> !reason.isBlank())
+                    .findFirst()
+                    .orElse(Objects.requireNonNullElse(task.stoppedReason(), "no reason was reported"));
+            writeUnlessRecent(
+                    key,
+                    "(deployment ecs-svc/%d) has tasks that fail to start: %s"
+                            .formatted(
+                                    task.deployment(), cause.replace(task.id().toString(), "TASK")));
+        }
+    }
+
     void crashed(ServiceKey key, Task task) {
         writeUnlessRecent(
                 key,
@@ -123,7 +140,7 @@ final class ServiceEventWriter {
     }
 
     Service steady(Service service) {
-        return with(service, "has reached a steady state.", EventDetail.of(Action.SERVICE_STEADY_STATE));
+        return with(service, Service.STEADY, EventDetail.of(Action.SERVICE_STEADY_STATE));
     }
 
     /** A task set should have another number of tasks than before. */
@@ -148,7 +165,7 @@ final class ServiceEventWriter {
     }
 
     private void writeUnlessRecent(ServiceKey key, String sentence, @Nullable EventDetail detail) {
-        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis)) {
+        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis, edit.before.level())) {
             write(key, sentence, detail);
         }
     }

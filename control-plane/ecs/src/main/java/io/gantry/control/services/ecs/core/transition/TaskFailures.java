@@ -83,9 +83,11 @@ final class TaskFailures {
      * @return how long to wait with the next one, in milliseconds
      */
     long notStarted(Service service, Deployment deployment, Task task, LaunchFailureEdits.Verdict verdict) {
+
         if (verdict.counted() == 0) {
             long pause = StartThrottle.uncountedDelayMillis(verdict.repeated());
             change(service, task, each -> each.pausedUntil(edit.nowMillis + pause));
+            events.notStarted(service.key(), task);
             return pause;
         }
         int failures = deployment.failedToStart() + verdict.counted();
@@ -95,6 +97,7 @@ final class TaskFailures {
                 !counted && (deployment.running() == 0 || !breaker(service).resets());
         long now = edit.nowMillis;
         change(service, task, each -> each.failing(verdict.counted(), now + delay, counts, now));
+        events.notStarted(service.key(), task);
         if (StartThrottle.isImpaired(failures)) {
             events.impaired(service.key());
         }

@@ -110,7 +110,7 @@ public final class AutoScalingTypes {
                     "ScalingActivityInProgress",
                     "ResourceInUse");
         }
-        return groups.isEmpty();
+        return context.until(groups.isEmpty(), () -> "Waiting for the instances of the group to drain and terminate.");
     }
 
     private static Properties normalize(Properties given) {
@@ -199,7 +199,12 @@ public final class AutoScalingTypes {
             throw new ResourceException("The group did not reach its desired capacity: "
                     + failed.getFirst().statusMessage());
         }
-        return false;
+        return context.until(
+                false,
+                () -> failed.isEmpty()
+                        ? "Waiting for instances to start and join their cluster: %d of %d are in service."
+                                .formatted(RollingUpdate.capacityInService(group), group.desiredCapacity())
+                        : "An instance failed to launch: " + failed.getFirst().statusMessage());
     }
 
     private static boolean hasCapacity(ResourceContext context, AutoScalingGroup group) {

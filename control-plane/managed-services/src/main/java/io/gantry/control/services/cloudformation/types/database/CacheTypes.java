@@ -71,7 +71,7 @@ public final class CacheTypes {
                     calls.updateTags(context);
                     Calls.setAttributes(context, calls.describe(context), attributes);
                 })
-                .stable(context -> Calls.isAvailable(calls.describe(context)))
+                .stable(context -> Calls.isAvailable(context, calls.describe(context)))
                 .delete(context -> delete(context, calls), calls.notFound());
     }
 

@@ -59,13 +59,16 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
     }
 
     /** Whether a status is {@code available} or {@code stopped}; throws for one that does not end by itself. */
-    static boolean isAvailable(SdkPojo described) {
+    static boolean isAvailable(ResourceContext context, SdkPojo described) {
         String status = RequestMembers.text(described, "DBInstanceStatus", "CacheClusterStatus", "Status");
         if (status.matches("(create-|restore-)?failed|incompatible-parameters|deleting")) {
             throw new ResourceException(
                     ("Its status is " + status + ". " + RequestMembers.text(described, "StatusInfos.Message")).strip());
         }
-        return status.matches("available|stopped");
+        return context.until(
+                status.matches("available|stopped"),
+                () -> ("Its status is " + status + ". " + RequestMembers.text(described, "StatusInfos.Message"))
+                        .strip());
     }
 
     String arn(ResourceContext context) {

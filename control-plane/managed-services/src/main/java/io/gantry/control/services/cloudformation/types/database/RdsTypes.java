@@ -169,7 +169,7 @@ public final class RdsTypes {
                 .stable(context -> {
                     SdkPojo described = calls.describe(context);
                     Calls.setAttributes(context, described, attributes);
-                    return Calls.isAvailable(described);
+                    return Calls.isAvailable(context, described);
                 })
                 .delete(context -> delete(context, calls), calls.notFound());
     }

@@ -108,7 +108,10 @@ final class Ec2InstanceTypes {
                 .forEach(name ->
                         context.setAttribute(name, Objects.requireNonNullElse(instance.privateIpAddress(), "0.0.0.0")));
         return switch (instance.state().name()) {
-            case PENDING -> false;
+            case PENDING ->
+                context.until(
+                        false,
+                        () -> "Waiting for the machine %s to start and join its cluster.".formatted(context.id()));
             case RUNNING -> true;
             default ->
                 throw new ResourceException(

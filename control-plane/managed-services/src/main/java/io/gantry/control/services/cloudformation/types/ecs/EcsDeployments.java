@@ -2,8 +2,11 @@ package io.gantry.control.services.cloudformation.types.ecs;
 
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Deployment;
 import software.amazon.awssdk.services.ecs.model.DeploymentRolloutState;
@@ -13,6 +16,7 @@ import software.amazon.awssdk.services.ecs.model.ListServiceDeploymentsRequest;
 import software.amazon.awssdk.services.ecs.model.ListServiceDeploymentsResponse;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentBrief;
+import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.StabilityStatus;
 import software.amazon.awssdk.services.ecs.model.TaskSet;
 
@@ -20,6 +24,10 @@ import software.amazon.awssdk.services.ecs.model.TaskSet;
 final class EcsDeployments {
     /** The attribute with the id of the awaited deployment; empty for a service with task sets. */
     private static final String WATCHED = "WatchedDeployment";
+
+    /** Matches the events that say why tasks are missing or not healthy. */
+    private static final Pattern CAUSE = Pattern.compile(
+            "unable to (?!consistently)|fail to start|stop before they|is unhealthy in|failed container health|failed to register|is waiting for|keeps the tasks");
 
     private EcsDeployments() {}
 
@@ -56,7 +64,8 @@ final class EcsDeployments {
             throw new ResourceException("The service was deleted before it became steady.");
         }
         if (service.deployments().isEmpty()) {
-            return service.taskSets().stream().allMatch(EcsDeployments::isSteady);
+            return context.until(
+                    service.taskSets().stream().allMatch(EcsDeployments::isSteady), () -> waitReason(service));
         }
         Deployment primary = service.deployments().getFirst();
         if (!primary.id().equals(context.attribute(WATCHED))) {
@@ -65,8 +74,35 @@ final class EcsDeployments {
         if (hasFailed(service)) {
             throw new ResourceException(primary.rolloutStateReason());
         }
-        return primary.rolloutState() == DeploymentRolloutState.COMPLETED
-                && primary.runningCount().equals(primary.desiredCount());
+        return context.until(
+                primary.rolloutState() == DeploymentRolloutState.COMPLETED
+                        && primary.runningCount().equals(primary.desiredCount()),
+                () -> waitReason(service));
+    }
+
+    static String waitReason(ResourceContext context, String name) {
+        Service service = describe(context, name);
+        return service == null ? "The service %s does not exist.".formatted(name) : waitReason(service);
+    }
+
+    /** The newest cause in the service's events since it was last steady or deployed, or else its counts. */
+    private static String waitReason(Service service) {
+        Instant since = service.deployments().isEmpty()
+                ? Instant.EPOCH
+                : service.deployments().getFirst().createdAt();
+        return service.events().stream()
+                .takeWhile(event ->
+                        !event.createdAt().isBefore(since) && !event.message().endsWith("steady state."))
+                .map(ServiceEvent::message)
+                .filter(CAUSE.asPredicate())
+                .min(Comparator.comparing(message -> message.contains(" is waiting for tasks ")))
+                .orElseGet(() ->
+                        "Waiting for the deployment of the service %s: %d tasks are desired, %d run and %d are starting."
+                                .formatted(
+                                        service.serviceName(),
+                                        service.desiredCount(),
+                                        service.runningCount(),
+                                        service.pendingCount()));
     }
 
     static boolean isSteady(TaskSet set) {
@@ -91,12 +127,20 @@ final class EcsDeployments {
     /** A deleted service becomes inactive when its last task has stopped. */
     static boolean isInactive(ResourceContext context) {
         Service service = describe(context);
-        return service == null || "INACTIVE".equals(service.status());
+        return service == null
+                || context.until(
+                        "INACTIVE".equals(service.status()),
+                        () -> "Waiting for %d tasks of the service to drain their connections and stop."
+                                .formatted(service.runningCount() + service.pendingCount()));
     }
 
     static @Nullable Service describe(ResourceContext context) {
+        return describe(context, context.id());
+    }
+
+    private static @Nullable Service describe(ResourceContext context, String name) {
         var request =
-                DescribeServicesRequest.builder().cluster(cluster(context)).services(context.id());
+                DescribeServicesRequest.builder().cluster(cluster(context)).services(name);
         List<Service> found =
                 context.call(request, DescribeServicesResponse.class).services();
         return found.isEmpty() ? null : found.getFirst();

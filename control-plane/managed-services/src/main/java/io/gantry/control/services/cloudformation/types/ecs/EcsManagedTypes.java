@@ -167,7 +167,12 @@ final class EcsManagedTypes {
         return context.call(request, DescribeDaemonDeploymentsResponse.class).daemonDeployments().stream()
                 .allMatch(deployment -> switch (deployment.statusAsString()) {
                     case "SUCCESSFUL" -> true;
-                    case "PENDING", "IN_PROGRESS" -> false;
+                    case "PENDING", "IN_PROGRESS" ->
+                        context.until(
+                                false,
+                                () -> Objects.requireNonNullElse(
+                                        deployment.statusReason(),
+                                        "Waiting for the daemon to run on each container instance."));
                     default ->
                         throw new ResourceException(Objects.requireNonNullElse(
                                 deployment.statusReason(), "The deployment of the daemon failed."));

@@ -160,9 +160,13 @@ final class EcsServiceTypes {
                 .replacedByAllBut("Scale", "Tags")
                 .create(EcsServiceTypes::createTaskSet)
                 .configure(EcsServiceTypes::configureTaskSet)
-                .stable(context -> describeTaskSet(context).stream().allMatch(EcsDeployments::isSteady))
+                .stable(context -> context.until(
+                        describeTaskSet(context).stream().allMatch(EcsDeployments::isSteady),
+                        () -> EcsDeployments.waitReason(
+                                context, context.properties().required("Service"))))
                 .delete(EcsServiceTypes::deleteTaskSet, GONE)
-                .deleted(context -> !isDeletable(context))
+                .deleted(context ->
+                        context.until(!isDeletable(context), () -> "Waiting for the tasks of the task set to stop."))
                 .build();
     }
 
