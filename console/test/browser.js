@@ -83,3 +83,30 @@ export async function assertInView(locator) {
         assert.ok(Date.now() < deadline, `${locator} spans ${y} to ${y + height}.`);
     }
 }
+
+/** Operates the page's buttons and its open dialog. */
+export function controls(page) {
+    const dialog = page.getByRole("dialog");
+    const press = (name) => dialog.getByRole("button", { name, exact: true }).click();
+    return {
+        dialog,
+        press,
+        field: (label) => dialog.getByLabel(label, { exact: true }).first(),
+        visit: (name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).first().click(),
+        open: (name) => page.getByRole("button", { name, exact: true }).first().click(),
+        async submit(name) {
+            await assertAccessible(page);
+            await press(name);
+            await dialog.waitFor({ state: "hidden" }).catch(async () => assert.fail(await dialog.innerText()));
+        },
+    };
+}
+
+/** Waits until a URL answers with a text. */
+export async function assertAnswers(page, url, text) {
+    for (const deadline = Date.now() + 2 * TIMEOUT_MILLIS; Date.now() < deadline; await page.waitForTimeout(500)) {
+        const response = await page.request.get(url, { timeout: 5_000, ignoreHTTPSErrors: true }).catch(() => null);
+        if ((await response?.text())?.trim() === text) return;
+    }
+    assert.fail(`${url} never answered ${text}`);
+}

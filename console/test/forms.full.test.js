@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertAccessible, assertInView, aws, openBrowser, signIn } from "./browser.js";
+import { assertAnswers, assertInView, aws, controls, openBrowser, signIn } from "./browser.js";
 
 const NAME = `shop${process.pid}`;
 const SERVER = "echo \"$RELEASE\" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap 'kill $!' TERM; wait";
@@ -29,16 +29,7 @@ function register(page, family, settings = {}) {
 test("a service is created, scaled, deployed blue/green and rolled back by clicks", async (t) => {
     const { page, problems } = await openBrowser(t, { viewport: { width: 1280, height: 400 } });
     page.setDefaultTimeout(120_000);
-    const dialog = page.getByRole("dialog");
-    const field = (label) => dialog.getByLabel(label, { exact: true }).first();
-    const visit = (name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).first().click();
-    const open = (name) => page.getByRole("button", { name, exact: true }).first().click();
-    const press = (name) => dialog.getByRole("button", { name, exact: true }).click();
-    async function submit(name) {
-        await assertAccessible(page);
-        await press(name);
-        await dialog.waitFor({ state: "hidden" }).catch(async () => assert.fail(await dialog.innerText()));
-    }
+    const { dialog, field, visit, open, press, submit } = controls(page);
     await signIn(page, "/clusters?region=ap-southeast-3");
 
     await open("Create cluster");
@@ -83,13 +74,7 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
             .getByRole("link", { name: /^http:/ })
             .first()
             .getAttribute("href");
-        async function answers(release) {
-            for (const deadline = Date.now() + 120_000; Date.now() < deadline; await page.waitForTimeout(500)) {
-                const response = await page.request.get(url, { timeout: 5_000 }).catch(() => null);
-                if ((await response?.text())?.trim() === release) return;
-            }
-            assert.fail(`${url} never answered ${release}`);
-        }
+        const answers = (release) => assertAnswers(page, url, release);
         await answers("one");
 
         await open("Add scaling policy");

@@ -1,12 +1,15 @@
 import { Button, Code, CopyButton, Group, Modal, Stack, Text, type ButtonProps } from "@mantine/core";
 import { useDisclosure } from "@mantine/hooks";
 import { useMutation } from "@tanstack/react-query";
-import { createContext, useContext, useEffect, useReducer, useRef, type ReactNode } from "react";
+import { createContext, useContext, useEffect, useReducer, useRef, useState, type ReactNode } from "react";
 import { useLocation } from "wouter";
 import { queries } from "../api/queries";
-import { post, region } from "../api/transport";
+import { post, region, sleep } from "../api/transport";
 import { Failure } from "../components/Loaded";
 import { command, resolve, select, type Step } from "./steps";
+
+const WAIT_MILLIS = 1_000;
+const MAX_WAIT_MINUTES = 10;
 
 const Close = createContext(() => {});
 
@@ -54,6 +57,15 @@ async function perform(service: string, operation: string, request: object): Pro
     return output;
 }
 
+async function waitFor({ service, operation }: Step, request: object, waiter: NonNullable<Step["waiter"]>) {
+    const deadline = Date.now() + MAX_WAIT_MINUTES * 60_000;
+    while (!waiter.over(await (await post(`aws/${service}/${operation}`, request)).json())) {
+        if (Date.now() > deadline)
+            throw new Error(`This has waited ${MAX_WAIT_MINUTES} minutes for ${waiter.reason}. Submit again to go on.`);
+        await sleep(WAIT_MILLIS);
+    }
+}
+
 interface FormProps {
     steps: Step[];
     submit: string;
@@ -75,6 +87,7 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
     const [, navigate] = useLocation();
     const done = useRef(new Map<string, unknown>());
     const located = useRef(false);
+    const [awaited, setAwaited] = useState<string>();
     const form = useRef<HTMLFormElement>(null);
     // A counter, so that the scroll follows the rendering of the errors.
     const [rejections, showInvalidField] = useReducer((count: number) => count + 1, 0);
@@ -85,8 +98,14 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
         mutationFn: async () => {
             await prepare?.();
             const values: Record<string, string> = {};
-            for (const { service, operation, input, saves } of steps) {
+            for (const each of steps) {
+                const { service, operation, input, saves, waiter } = each;
                 const request = resolve(input, values);
+                setAwaited(waiter?.reason);
+                if (waiter) {
+                    await waitFor(each, request, waiter);
+                    continue;
+                }
                 const key = JSON.stringify([service, operation, request]);
                 if (!done.current.has(key)) done.current.set(key, await perform(service, operation, request));
                 if (saves) values[saves[0]] = select(done.current.get(key), saves[1]);
@@ -144,11 +163,15 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
                         </Code>
                     </div>
                 )}
+                {run.isPending && awaited && (
+                    <Text size="sm" role="status">
+                        Waiting for {awaited}. Keep this page open.
+                    </Text>
+                )}
                 {run.error && !located.current && <Failure error={run.error} />}
                 {run.error && done.current.size > 0 && (
                     <Text size="sm">
-                        {done.current.size} earlier calls succeeded. What they created is kept, and used if you submit
-                        again.
+                        {done.current.size} earlier calls succeeded. They are not repeated if you submit again.
                     </Text>
                 )}
                 <Group justify="flex-end">

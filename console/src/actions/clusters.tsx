@@ -59,7 +59,15 @@ export function DeleteCluster({ cluster }: { cluster: string }) {
     );
 }
 
-export function DrainWorker({ cluster, instance }: { cluster: string; instance: Wire<ContainerInstance> }) {
+export function DrainWorker({
+    cluster,
+    name,
+    instance,
+}: {
+    cluster: string;
+    name: string;
+    instance: Wire<ContainerInstance>;
+}) {
     const id = shortName(instance.containerInstanceArn);
     const drains = instance.status !== "DRAINING";
     const label = drains ? "Drain" : "Activate";
@@ -79,7 +87,7 @@ export function DrainWorker({ cluster, instance }: { cluster: string; instance: 
         <Confirm
             label={label}
             size="compact-sm"
-            title={`${label} the worker ${id}?`}
+            title={`${label} the worker ${name}?`}
             steps={steps}
             prepare={drains ? beginDrain : undefined}
             destructive={drains}

@@ -12,14 +12,19 @@ const READ_ONLY = [
     "registeredAt",
     "registeredBy",
     "deregisteredAt",
+    "deleteRequestedAt",
 ];
 
 /** A definition, or the output of DescribeTaskDefinition, as the request that registers it. */
 export function registrable(value: object): Definition {
     const { taskDefinition, ...rest } = value as { taskDefinition?: object };
-    return Object.fromEntries(
+    const definition = Object.fromEntries(
         Object.entries({ ...taskDefinition, ...rest }).filter(([name]) => !READ_ONLY.includes(name)),
     ) as unknown as Definition;
+    if (!Array.isArray(definition.tags)) return definition;
+    // ECS rejects an empty list, and the tags that a service such as CloudFormation has set.
+    const tags = definition.tags.filter((tag) => !/^aws:/i.test(tag?.key ?? ""));
+    return { ...definition, tags: tags.length > 0 ? tags : undefined };
 }
 
 /** Reads pasted JSON; gives the reason as text if it is no definition. */
@@ -38,15 +43,4 @@ export function parseDefinition(text: string): Definition | string {
     return Array.isArray(definition.containerDefinitions)
         ? definition
         : "The definition has no list containerDefinitions.";
-}
-
-/** Reads NAME=value lines; gives the reason as text for any other line. */
-export function parseEnvironment(text: string): { name: string; value: string }[] | string {
-    const lines = text.split(/\r?\n/).filter((line) => line.trim());
-    const wrong = lines.find((line) => line.trim().indexOf("=") < 1);
-    if (wrong) return `"${wrong}" is not NAME=value.`;
-    return lines.map((line) => ({
-        name: line.slice(0, line.indexOf("=")).trim(),
-        value: line.slice(line.indexOf("=") + 1),
-    }));
 }

@@ -1,14 +1,21 @@
-import type { TaskDefinition } from "@aws-sdk/client-ecs";
-import { Checkbox, NativeSelect, NumberInput, SegmentedControl, SimpleGrid, Textarea, TextInput } from "@mantine/core";
+import { NativeSelect, SegmentedControl, Textarea } from "@mantine/core";
 import { isNotEmpty, useForm } from "@mantine/form";
 import { useState } from "react";
-import type { Wire } from "../api/models";
+import type { Output } from "../api/models";
 import { useCall } from "../api/queries";
 import { path } from "../components/format";
 import { Action, ActionForm } from "./Action";
-import { parseDefinition, parseEnvironment, registrable, type Definition } from "./definitionText";
+import { edited, fieldsOf } from "./definitionEdits";
+import { ContainerFields, TaskFields } from "./DefinitionFields";
+import { parseDefinition, registrable, type Definition } from "./definitionText";
 import { validName } from "./fields";
+import { COMMAND, ENVIRONMENT, HEALTH_COMMAND, SECRETS } from "./listText";
 import { step, type Step } from "./steps";
+
+interface Props {
+    /** The revision to start from, with its tags. */
+    from?: Output<"ecs", "describeTaskDefinition">;
+}
 
 const EMPTY: Definition = {
     family: "",
@@ -22,6 +29,10 @@ const EMPTY: Definition = {
 /** The first of these that an error of the API mentions is its field. */
 const FIELDS = {
     family: /family/i,
+    health: /health ?check/i,
+    secrets: /secret/i,
+    executionRole: /execution ?role/i,
+    taskRole: /role/i,
     image: /image/i,
     port: /(\b|container|host)port/i,
     memory: /memory|Fargate configuration/i,
@@ -32,84 +43,42 @@ const FIELDS = {
 const register = (definition: Definition): Step =>
     step("ecs", "registerTaskDefinition", definition, ["REVISION", "taskDefinition.revision"]);
 
-/** The form shows the first container; all other members of a definition are kept. */
-function fieldsOf(definition: Definition) {
-    const container = definition.containerDefinitions?.[0];
-    return {
-        family: definition.family ?? "",
-        mode: definition.requiresCompatibilities?.includes("FARGATE")
-            ? "FARGATE"
-            : (definition.networkMode ?? "bridge"),
-        cpu: definition.cpu ?? "",
-        memory: definition.memory ?? "",
-        image: container?.image ?? "",
-        port: (container?.portMappings?.[0]?.containerPort ?? "") as number | "",
-        command: container?.command?.join("\n") ?? "",
-        environment: container?.environment?.map(({ name, value }) => `${name}=${value}`).join("\n") ?? "",
-        logs: definition === EMPTY || container?.logConfiguration !== undefined,
-    };
-}
+const LISTS = { command: COMMAND, environment: ENVIRONMENT, secrets: SECRETS, health: HEALTH_COMMAND };
 
-function edited(base: Definition, fields: ReturnType<typeof fieldsOf>, region: string): Definition {
-    const before = fieldsOf(base);
-    const [first, ...others] = base.containerDefinitions ?? [];
-    const container = { ...first, image: fields.image.trim() };
-    const family = fields.family.trim();
-    const environment = parseEnvironment(fields.environment);
-    if (fields.command !== before.command) container.command = fields.command.split(/\r?\n/).filter(Boolean);
-    if (fields.environment !== before.environment && Array.isArray(environment)) container.environment = environment;
-    if (fields.port !== before.port) {
-        const [mapping, ...rest] = container.portMappings ?? [];
-        container.portMappings =
-            fields.port === "" ? rest : [{ ...mapping, containerPort: fields.port, hostPort: undefined }, ...rest];
-    }
-    const options = {
-        "awslogs-group": `/ecs/${family}`,
-        "awslogs-region": region,
-        "awslogs-stream-prefix": "ecs",
-        "awslogs-create-group": "true",
-    };
-    container.logConfiguration = fields.logs
-        ? (container.logConfiguration ?? { logDriver: "awslogs", options })
-        : undefined;
-    const definition = {
-        ...base,
-        family,
-        cpu: fields.cpu.trim() || undefined,
-        memory: fields.memory.trim() || undefined,
-        containerDefinitions: [container, ...others],
-    };
-    if (fields.mode === before.mode) return definition;
-    const fargate = fields.mode === "FARGATE";
-    return {
-        ...definition,
-        networkMode: (fargate ? "awsvpc" : fields.mode) as Definition["networkMode"],
-        requiresCompatibilities: [fargate ? "FARGATE" : "EC2"],
-    };
-}
+const listRules = Object.fromEntries(
+    Object.entries(LISTS).map(([name, { parse }]) => [
+        name,
+        (text: string) => [parse(text)].find((result) => typeof result === "string"),
+    ]),
+);
 
-function DefinitionForm({ from }: { from?: Wire<TaskDefinition> }) {
+function DefinitionForm({ from }: Props) {
     const [base, setBase] = useState(from ? registrable(from) : EMPTY);
+    const [index, setIndex] = useState(0);
     const [text, setText] = useState<string | null>(null);
     const [textError, setTextError] = useState("");
     const region =
         useCall("ec2", "describeAvailabilityZones", {}).data?.AvailabilityZones?.[0]?.RegionName ?? "us-east-1";
     const form = useForm({
-        initialValues: fieldsOf(base),
+        initialValues: { ...fieldsOf(base, index), ...(!from && { logs: true }) },
         validate: {
             family: (name) => validName(name.trim()),
             image: isNotEmpty("Name an image, such as nginx:1.27."),
-            environment: (lines) => [parseEnvironment(lines)].find((result) => typeof result === "string"),
+            ...listRules,
         },
     });
-    const result = text === null ? edited(base, form.values, region) : parseDefinition(text);
+    const result = text === null ? edited(base, index, form.values, region) : parseDefinition(text);
     const definition = typeof result === "string" ? undefined : result;
+    const containers = base.containerDefinitions ?? [];
 
-    function switchEditor(to: string) {
+    /** Keeps the edits, and shows a container in an editor. Stays at a text that it cannot read. */
+    function show(editor: string, container: number) {
         if (typeof result === "string") return setTextError(result);
-        setText(to === "JSON" ? JSON.stringify(result, null, 2) : null);
+        if (text === null && Object.keys(LISTS).some((name) => form.validateField(name).hasError)) return;
+        form.setValues(fieldsOf(result, container));
+        setText(editor === "JSON" ? JSON.stringify(result, null, 2) : null);
         setBase(result);
-        form.setValues(fieldsOf(result));
+        setIndex(container);
     }
 
     function validate() {
@@ -137,7 +106,7 @@ function DefinitionForm({ from }: { from?: Wire<TaskDefinition> }) {
                 aria-label="Editor"
                 data={["Form", "JSON"]}
                 value={text === null ? "Form" : "JSON"}
-                onChange={switchEditor}
+                onChange={(editor) => show(editor, 0)}
                 w={200}
             />
             {text !== null ? (
@@ -155,58 +124,25 @@ function DefinitionForm({ from }: { from?: Wire<TaskDefinition> }) {
                     }}
                 />
             ) : (
-                <SimpleGrid cols={{ sm: 2 }}>
-                    <TextInput label="Family" data-autofocus {...form.getInputProps("family")} />
-                    <NativeSelect
-                        label="Runs on"
-                        {...form.getInputProps("mode")}
-                        data={[
-                            { value: "FARGATE", label: "Fargate" },
-                            ...["awsvpc", "bridge", "host", "none"].map((value) => ({
-                                value,
-                                label: `The cluster's workers, network ${value}`,
-                            })),
-                        ]}
-                    />
-                    <TextInput label="Image" placeholder="nginx:1.27" {...form.getInputProps("image")} />
-                    <NumberInput
-                        label="Container port"
-                        placeholder="None"
-                        min={1}
-                        max={65535}
-                        allowDecimal={false}
-                        hideControls
-                        {...form.getInputProps("port")}
-                    />
-                    <TextInput label="CPU units" description="1,024 are one vCPU." {...form.getInputProps("cpu")} />
-                    <TextInput
-                        label="Memory"
-                        description="In MiB; on Fargate 2 to 8 for each CPU unit."
-                        {...form.getInputProps("memory")}
-                    />
-                    <Textarea
-                        label="Command"
-                        description="One argument on each line; empty for the image's own."
-                        rows={3}
-                        {...form.getInputProps("command")}
-                    />
-                    <Textarea
-                        label="Environment"
-                        description="NAME=value on each line."
-                        rows={3}
-                        {...form.getInputProps("environment")}
-                    />
-                    <Checkbox
-                        label="Keep the output in a log group"
-                        {...form.getInputProps("logs", { type: "checkbox" })}
-                    />
-                </SimpleGrid>
+                <>
+                    <TaskFields form={form} />
+                    {containers.length > 1 && (
+                        <NativeSelect
+                            label="Container"
+                            description="The fields below belong to this container."
+                            data={containers.map(({ name = "" }, at) => ({ value: `${at}`, label: name }))}
+                            value={index}
+                            onChange={(event) => show("Form", Number(event.target.value))}
+                        />
+                    )}
+                    <ContainerFields form={form} />
+                </>
             )}
         </ActionForm>
     );
 }
 
-export function RegisterDefinition({ from }: { from?: Wire<TaskDefinition> }) {
+export function RegisterDefinition({ from }: Props) {
     return (
         <Action label={from ? "New revision" : "Register definition"} variant="filled" wide>
             <DefinitionForm from={from} />

@@ -1,5 +1,5 @@
 import { MultiSelect, NativeSelect, Select, SimpleGrid, type SelectProps } from "@mantine/core";
-import { matches, type UseFormReturnType } from "@mantine/form";
+import { isInRange, matches, type UseFormReturnType } from "@mantine/form";
 import { useDidUpdate } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
@@ -8,6 +8,8 @@ import { useCall } from "../api/queries";
 import { ApiError } from "../api/transport";
 import { shortName } from "../components/format";
 
+export const validPort = isInRange({ min: 1, max: 65_535 }, "Enter a port.");
+export const validPath = matches(/^\s*\//, "Enter a path that begins with /.");
 export const validName = matches(/^[\w-]{1,255}$/, "Use 1 to 255 letters, digits, hyphens and underscores.");
 
 /** Chooses an active revision, of one family if it is given. */
@@ -32,7 +34,7 @@ export function DefinitionSelect({ family, ...props }: SelectProps & { family?: 
             allowDeselect={false}
             limit={100}
             nothingFoundMessage="Register a task definition first."
-            data={data?.map(shortName)}
+            data={[...new Set([...(data ?? []).map(shortName), ...(props.value ? [props.value] : [])])]}
             {...props}
             error={error?.message ?? props.error}
         />
@@ -108,13 +110,15 @@ export function usePlacement(values: Placement) {
     };
 }
 
+export type ResolvedPlacement = ReturnType<typeof usePlacement>;
+
 export function PlacementFields<V extends Placement>({
     form: own,
     of,
     network = of.awsvpc,
 }: {
     form: UseFormReturnType<V>;
-    of: ReturnType<typeof usePlacement>;
+    of: ResolvedPlacement;
     network?: boolean;
 }) {
     const form = own as unknown as UseFormReturnType<Placement>;

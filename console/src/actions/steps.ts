@@ -1,4 +1,4 @@
-import type { Input, Operation, ServiceName } from "../api/models";
+import type { Input, Operation, Output, ServiceName } from "../api/models";
 
 /** One API call of an action. */
 export interface Step {
@@ -7,6 +7,8 @@ export interface Step {
     input: object;
     /** Keeps a member of the output, such as `LoadBalancers[0].LoadBalancerArn`, for later steps. */
     saves?: [variable: string, path: string];
+    /** Repeats the call until `over` accepts its output, as the CLI's waiter of this name does. */
+    waiter?: { name: string; reason: string; over: (output: unknown) => boolean };
 }
 
 /** Stands in an input for what an earlier step saved. Users' text is never an instance of it. */
@@ -25,6 +27,15 @@ export function step<S extends ServiceName, O extends Operation<S>>(
     saves?: Step["saves"],
 ): Step {
     return { service, operation, input: input as object, saves };
+}
+
+export function wait<S extends ServiceName, O extends Operation<S>>(
+    service: S,
+    operation: O,
+    input: Input<S, O>,
+    waiter: { name: string; reason: string; over: (output: Output<S, O>) => boolean },
+): Step {
+    return { ...step(service, operation, input), waiter: waiter as Step["waiter"] };
 }
 
 export function saved(variable: string): string {
@@ -78,14 +89,15 @@ function option([member, value]: [string, unknown]): string {
 }
 
 /** The AWS CLI command that makes the same call. */
-export function command({ service, operation, input, saves }: Step, region: string | null): string {
+export function command({ service, operation, input, saves, waiter }: Step, region: string | null): string {
     const members = Object.entries(input).filter(([, value]) => value !== undefined);
     // The CLI would take these values for an option or a file.
     const ambiguous = members.some(([, value]) => typeof value === "string" && /^(-|fileb?:\/\/)/.test(value));
     const options = ambiguous ? [`--cli-input-json ${json(input)}`] : members.map(option);
     if (region) options.push(`--region ${quote(region)}`);
     if (saves) options.push(`--query ${quote(saves[1])} --output text`);
-    const text = [`aws ${CLI_NAMES[service] ?? service} ${kebab(operation)}`, ...options].join(
+    const name = waiter ? `wait ${waiter.name}` : kebab(operation);
+    const text = [`aws ${CLI_NAMES[service] ?? service} ${name}`, ...options].join(
         options.join().length > 60 ? " \\\n  " : " ",
     );
     return saves ? `${saves[0]}=$(${text})` : text;

@@ -1,4 +1,5 @@
 // The AWS SDK supplies types only: none of its code is in the bundle.
+import type { ACM } from "@aws-sdk/client-acm";
 import type { ApplicationAutoScaling } from "@aws-sdk/client-application-auto-scaling";
 import type { Backup } from "@aws-sdk/client-backup";
 import type { CloudFormation } from "@aws-sdk/client-cloudformation";
@@ -26,6 +27,7 @@ import type { SSM } from "@aws-sdk/client-ssm";
 
 /** The services by signing name. */
 interface Clients {
+    acm: ACM;
     "application-autoscaling": ApplicationAutoScaling;
     backup: Backup;
     cloudformation: CloudFormation;

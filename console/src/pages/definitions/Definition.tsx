@@ -53,7 +53,7 @@ export default function Definition() {
             title={definition ? `${family}:${definition.revision}` : name}
             parents={[["Task definitions", "/definitions"]]}
             status={<Status of={definition?.status} />}
-            actions={definition && <RegisterDefinition from={definition} />}
+            actions={definition && <RegisterDefinition from={query.data} />}
         >
             <Loaded query={query}>
                 {({ taskDefinition: it = {}, tags }) => (

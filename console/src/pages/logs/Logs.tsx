@@ -13,7 +13,7 @@ import { useSearch, type Search } from "./useSearch";
 const MINUTES: Record<string, number> = { "15m": 15, "1h": 60, "1d": 1_440, "1w": 10_080 };
 const TYPING_MILLIS = 400;
 
-function Results({ search }: { search: Search }) {
+export function Results({ search, title }: { search: Search; title?: string }) {
     const { lines, error, state, loadAll } = useSearch(search);
     const status = {
         reading: "reading…",
@@ -23,7 +23,7 @@ function Results({ search }: { search: Search }) {
         full: "narrow the search to see later ones",
     }[state];
     return (
-        <Section>
+        <Section title={title}>
             {error && <Failure error={error} />}
             {!error && (
                 <Group justify="space-between" mb="xs" h={30}>
@@ -40,7 +40,7 @@ function Results({ search }: { search: Search }) {
             <LogView
                 lines={lines}
                 live={search.live}
-                height="max(300px, 100dvh - 340px)"
+                height={title ? 272 : "max(300px, 100dvh - 340px)"}
                 empty={state === "done" ? "No event matches in this time range." : !error && "Waiting for events."}
             />
         </Section>

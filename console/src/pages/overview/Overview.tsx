@@ -13,8 +13,10 @@ import { Status } from "../../components/Status";
 import { concise } from "../services/messages";
 import { ServiceTable } from "../services/ServiceTable";
 import { needsAttention, serviceState } from "../services/state";
+import { useNamedWorkers } from "../workers/names";
 import { HostFindings, machines, useFindings } from "./HostFindings";
 import { useSummary, workerState, type WorkerSummary } from "./summary";
+import { Waivers } from "./Waivers";
 
 const MAX_PROBLEMS = 8;
 
@@ -116,6 +118,8 @@ export default function Overview() {
             (alarm) => !alarm.AlarmName?.startsWith("TargetTracking-"),
         );
     const active = workers?.filter((worker) => workerState(worker) === "ACTIVE");
+    const troubled = (services ?? []).filter(needsAttention);
+    const named = useNamedWorkers(troubled.map((service) => service.failure || service.event));
     const problems: Problem[] = [
         ...(members.data?.nodes ?? [])
             .filter((node) => !node.up)
@@ -128,18 +132,18 @@ export default function Overview() {
                 href: "/",
                 detail: entry.finding.message,
             })),
-        ...(services ?? []).filter(needsAttention).map((service) => ({
+        ...troubled.map((service) => ({
             state: serviceState(service),
             name: `${service.cluster}/${service.name}`,
             href: path`/services/${service.cluster}/${service.name}`,
-            detail: concise(service.failure || service.event),
+            detail: concise(named(service.failure || service.event)),
         })),
         ...(workers ?? [])
             .filter((worker) => !worker.connected)
             .map((worker) => ({
                 state: workerState(worker),
                 name: `Worker ${worker.name}`,
-                href: path`/workers?filter=${worker.id}`,
+                href: path`/workers/${worker.id}`,
                 detail: `Tasks on it: ${worker.tasks}`,
             })),
         ...(firing ?? []).map((alarm) => ({
@@ -197,6 +201,7 @@ export default function Overview() {
                 </Section>
             </SimpleGrid>
             <HostFindings findings={findings} />
+            <Waivers />
             {!!services?.length && (
                 <Section title="Services">
                     <ServiceTable />

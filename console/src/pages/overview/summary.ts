@@ -6,6 +6,8 @@ import { ApiError } from "../../api/transport";
 import { shortName } from "../../components/format";
 import { summarize, type ServiceSummary } from "../services/state";
 
+const MANAGED_CLUSTER = "gantry.managed";
+
 export interface WorkerSummary {
     id: string;
     cluster: string;
@@ -24,6 +26,8 @@ export interface WorkerSummary {
 
 export interface Summary {
     services: ServiceSummary[];
+    /** The task groups of the services that Gantry runs for databases, caches and queues. */
+    managed?: string[];
     workers: WorkerSummary[];
 }
 
@@ -94,12 +98,17 @@ async function describeAll(): Promise<Summary> {
     return { services: parts.flatMap((part) => part.services), workers: parts.flatMap((part) => part.workers) };
 }
 
-/** All services and workers of the region. */
-export function loadSummary(): Promise<Summary> {
-    return operate<Summary>("summary").catch((error: unknown) => {
+/** The user's services, and all workers of the region. */
+export async function loadSummary(): Promise<Summary> {
+    const { services, workers } = await operate<Summary>("summary").catch((error: unknown) => {
         orNone(error);
         return describeAll();
     });
+    return {
+        services: services.filter((each) => each.cluster !== MANAGED_CLUSTER),
+        managed: services.filter((each) => each.cluster === MANAGED_CLUSTER).map((each) => `service:${each.name}`),
+        workers,
+    };
 }
 
 export function useSummary() {

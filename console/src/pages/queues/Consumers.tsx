@@ -8,12 +8,8 @@ import { TaskProgress } from "../services/ServiceTable";
 import { serviceState } from "../services/state";
 import { definitionsNaming, servicesScalingOn } from "./services";
 
-/** It runs the engines, whose task definitions cannot be described. */
-const MANAGED_CLUSTER = "gantry.managed";
-
 async function loadServices(name: string, arn: string) {
-    const [summary, scaling] = await Promise.all([loadSummary(), servicesScalingOn(name)]);
-    const services = summary.services.filter((service) => service.cluster !== MANAGED_CLUSTER);
+    const [{ services }, scaling] = await Promise.all([loadSummary(), servicesScalingOn(name)]);
     const naming = await definitionsNaming(arn, [...new Set(services.map((each) => each.definition))].filter(Boolean));
     return services
         .map((service) => ({
@@ -43,7 +39,10 @@ export function Consumers({ name, arn }: { name: string; arn: string }) {
                     })
                 }
                 columns={{
-                    Function: (mapping) => mapping.FunctionArn?.split(":function:")[1],
+                    Function: (mapping) => {
+                        const qualified = mapping.FunctionArn?.split(":function:")[1];
+                        return <To href={path`/functions/${qualified?.split(":")[0]}`}>{qualified}</To>;
+                    },
                     State: (mapping) => <Status of={mapping.State} />,
                     "Batch size": (mapping) => mapping.BatchSize,
                     "Last result": (mapping) => mapping.LastProcessingResult,

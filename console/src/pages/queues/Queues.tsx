@@ -39,7 +39,7 @@ export default function Queues() {
                     })
                 }
                 columns={{
-                    Function: (each) => each.FunctionName,
+                    Function: (each) => <To href={path`/functions/${each.FunctionName}`}>{each.FunctionName}</To>,
                     Runtime: (each) => each.Runtime ?? "image",
                     Memory: (each) => `${each.MemorySize} MiB`,
                     Timeout: (each) => `${each.Timeout} s`,

@@ -1,8 +1,8 @@
 import type { Service } from "@aws-sdk/client-ecs";
 import { Text } from "@mantine/core";
+import { useDeploymentHistory } from "../../actions/history";
 import type { Wire } from "../../api/models";
 import { shortName } from "../../components/format";
-import { useDeploymentHistory } from "./Deployments";
 import { MetricCharts } from "./MetricCharts";
 import { chartsOf } from "./metrics";
 import { useRouting } from "./routing";
@@ -14,7 +14,10 @@ export function Charts({ service }: { service: Wire<Service> }) {
     const pairs = useRouting(service).data?.pairs ?? [];
     const specs = chartsOf(shortName(service.clusterArn), service.serviceName ?? "", pairs);
     const markers = [
-        ...useDeploymentHistory(service).map((each) => ({ at: each.createdAt ?? 0, color: MARKERS.Deployment })),
+        ...(useDeploymentHistory(service).data ?? []).map((each) => ({
+            at: each.createdAt ?? 0,
+            color: MARKERS.Deployment,
+        })),
         ...useScalingActivities(service).map((each) => ({ at: each.StartTime ?? 0, color: MARKERS.Scaling })),
     ];
     const legend = Object.entries(MARKERS).map(([label, color]) => (

@@ -1,6 +1,6 @@
 import type { Service } from "@aws-sdk/client-ecs";
-import { Divider, Group, Stack, Text } from "@mantine/core";
 import { DeploymentControls } from "../../actions";
+import { useDeploymentHistory } from "../../actions/history";
 import type { Wire } from "../../api/models";
 import { useCall } from "../../api/queries";
 import { DataTable } from "../../components/DataTable";
@@ -8,19 +8,12 @@ import { shortName } from "../../components/format";
 import { Section } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
 import { DefinitionLink } from "../definitions/DefinitionLink";
+import { History } from "./History";
 import { useRouting } from "./routing";
 import { TaskProgress } from "./ServiceTable";
 
-const MAX_HISTORY = 3;
-
-/** The latest service deployments, newest first. */
-export function useDeploymentHistory(service: Wire<Service>) {
-    const input = { cluster: service.clusterArn, service: service.serviceArn, maxResults: 20 };
-    return useCall("ecs", "listServiceDeployments", input).data?.serviceDeployments ?? [];
-}
-
 export function Deployments({ service }: { service: Wire<Service> }) {
-    const history = useDeploymentHistory(service);
+    const history = useDeploymentHistory(service).data ?? [];
     const ongoing = history.find((each) => !each.finishedAt)?.serviceDeploymentArn;
     const detail = useCall(
         "ecs",
@@ -69,20 +62,7 @@ export function Deployments({ service }: { service: Wire<Service> }) {
                     Started: (row) => <Time at={row.createdAt} />,
                 }}
             />
-            {(history.length > 1 || detail?.lifecycleStage) && (
-                <Stack gap={6}>
-                    <Divider my={4} label="History" labelPosition="left" />
-                    {history.slice(0, MAX_HISTORY).map((each) => (
-                        <Group key={each.serviceDeploymentArn} gap="xs">
-                            <Status of={each.status} />
-                            {each.serviceDeploymentArn === ongoing && <Status of={detail?.lifecycleStage} />}
-                            <Text size="sm" c="dimmed" className="break">
-                                <Time at={each.createdAt} /> {each.statusReason && `· ${each.statusReason}`}
-                            </Text>
-                        </Group>
-                    ))}
-                </Stack>
-            )}
+            <History service={service} stage={detail?.lifecycleStage} />
         </Section>
     );
 }

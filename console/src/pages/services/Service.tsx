@@ -13,6 +13,7 @@ import { Tags } from "../../components/Tags";
 import { DefinitionLink } from "../definitions/DefinitionLink";
 import { TaskLogs } from "../logs/TaskLogs";
 import { TaskTable, useTasks } from "../tasks/TaskTable";
+import { useNamedWorkers } from "../workers/names";
 import { Charts } from "./Charts";
 import { Deployments } from "./Deployments";
 import { concise } from "./messages";
@@ -65,13 +66,14 @@ function Details({ service }: { service: Wire<Service> }) {
 }
 
 function Events({ events = [] }: { events: Wire<Service>["events"] }) {
+    const named = useNamedWorkers(events.map((event) => event.message));
     return (
         <Section title="Events">
             <Stack gap={6} mah={260} className="scroll" role="group" aria-label="Events" tabIndex={0}>
                 {events.map((event) => (
                     <Text key={event.id} size="sm" className="event break">
                         <Time at={event.createdAt} />
-                        <span title={event.message}>{concise(event.message)}</span>
+                        <span title={event.message}>{concise(named(event.message))}</span>
                     </Text>
                 ))}
                 {events.length === 0 && <Empty>Nothing has happened yet.</Empty>}
@@ -88,11 +90,11 @@ function Body({ service }: { service: Wire<Service> }) {
     const running = useTasks(filter, "RUNNING").data?.tasks;
     const failing = running && serviceState(summary) !== "steady";
     const stopped = useTasks(filter, "STOPPED", 1, !!failing).data?.tasks.slice(0, 2);
-    const unhealthy = targets.data?.some((target) => target.TargetHealth?.State === "unhealthy");
+    const unhealthy = targets.data?.some((target) => target.TargetHealth?.State === "unhealthy") ?? false;
     return (
         <>
             {summary.status === "ACTIVE" && (serviceState(summary) !== "steady" || unhealthy) && (
-                <Why service={service} />
+                <Why service={service} unhealthy={unhealthy} />
             )}
             <div className="split">
                 <Details service={service} />
@@ -122,10 +124,10 @@ export default function ServicePage() {
             ]}
             status={service && <Status of={serviceState(summarize(service))} />}
             actions={
-                service?.status === "ACTIVE" && (
+                service && (
                     <>
                         <Deploy service={service} />
-                        <Scale service={service} />
+                        {service.status === "ACTIVE" && <Scale service={service} />}
                         <DeleteService service={service} />
                     </>
                 )

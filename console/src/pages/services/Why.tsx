@@ -4,10 +4,12 @@ import { useQuery } from "@tanstack/react-query";
 import { Info, TriangleAlert } from "lucide-react";
 import { operate } from "../../api/calls";
 import type { Wire } from "../../api/models";
+import { useNamedWorkers } from "../workers/names";
 import { concise } from "./messages";
 import { needsAttention, summarize } from "./state";
 
 const MAX_REASONS = 5;
+const PORT_FAILURE = /connection refused|ELB health check|unhealthy/i;
 
 interface Explanation {
     /** What the rollout waits for, and why tasks failed. */
@@ -36,7 +38,7 @@ function placement({ workers }: Explanation): string[] {
 }
 
 /** The explanation of `gantry why`, or the latest event if there is none. */
-export function Why({ service }: { service: Wire<Service> }) {
+export function Why({ service, unhealthy }: { service: Wire<Service>; unhealthy: boolean }) {
     const summary = summarize(service);
     const { cluster, name } = summary;
     const { data, error, isPending } = useQuery({
@@ -45,7 +47,8 @@ export function Why({ service }: { service: Wire<Service> }) {
     });
     const missing = summary.running + summary.pending < summary.desired;
     const causes = data ? [...(missing ? placement(data) : []), ...(data.causes ?? [])] : [];
-    const bad = needsAttention(summary);
+    const named = useNamedWorkers([...causes, summary.event]);
+    const bad = needsAttention(summary) || unhealthy;
     if (isPending || (!bad && causes.length === 0)) return null;
     return (
         <Alert
@@ -58,9 +61,15 @@ export function Why({ service }: { service: Wire<Service> }) {
         >
             <List size="sm" spacing={4}>
                 {(causes.length > 0 ? causes : [summary.event]).map((cause) => (
-                    <List.Item key={cause}>{concise(cause)}</List.Item>
+                    <List.Item key={cause}>{concise(named(cause))}</List.Item>
                 ))}
             </List>
+            {causes.some((cause) => PORT_FAILURE.test(cause)) &&
+                (service.deploymentController?.type ?? "ECS") === "ECS" && (
+                    <Text size="sm" mt="xs">
+                        If the container port or the health check path is wrong, correct it under Deploy.
+                    </Text>
+                )}
             {error && (
                 <Text size="xs" mt="xs">
                     The full explanation is not available: {error.message}

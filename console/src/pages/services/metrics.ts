@@ -21,6 +21,8 @@ export interface ChartSpec {
     perMinute?: boolean;
     /** Rounds a rate that stands for a number of things. */
     whole?: boolean;
+    /** How many of the metric's units make one of the chart's. */
+    divisor?: number;
     /** Each line is the sum of its metrics. */
     lines: { label: string; color: string; stat: string; metrics: Metric[] }[];
 }
@@ -88,10 +90,12 @@ export async function readCharts(charts: ChartSpec[], [length, Period]: [number,
         ),
     });
     const rate = (sum: number, steps: number) => Math.round((sum * 60 * steps) / Period) / steps;
-    const values = (prefix: string, { perMinute, whole }: ChartSpec) => {
+    const values = (prefix: string, { perMinute, whole, divisor = 1 }: ChartSpec) => {
         const sums = new Map<number, number>();
         for (const result of MetricDataResults.filter((each) => each.Id?.startsWith(prefix))) {
-            result.Timestamps?.forEach((at, i) => sums.set(at, (sums.get(at) ?? 0) + (result.Values?.[i] ?? 0)));
+            result.Timestamps?.forEach((at, i) =>
+                sums.set(at, (sums.get(at) ?? 0) + (result.Values?.[i] ?? 0) / divisor),
+            );
         }
         return times.map((at) => (perMinute ? rate(sums.get(at) ?? 0, whole ? 1 : 10) : (sums.get(at) ?? null)));
     };
@@ -101,4 +105,14 @@ export async function readCharts(charts: ChartSpec[], [length, Period]: [number,
         times,
         lines: chart.lines.map(({ label, color }, l) => ({ label, color, values: values(`m${c}_${l}_`, chart) })),
     }));
+}
+
+/** Gives a function that makes a chart of one metric of a resource. */
+export function singleCharts(namespace: string, dimensions: Record<string, string>) {
+    return (title: string, name: string, unit = "", stat = "Average"): ChartSpec => ({
+        title,
+        unit,
+        perMinute: stat === "Sum",
+        lines: [{ label: stat, color: "#5c7cfa", stat, metrics: [metric(namespace, name, dimensions)] }],
+    });
 }

@@ -13,6 +13,7 @@ import { Status } from "../../components/Status";
 import { Tags } from "../../components/Tags";
 import { DefinitionLink } from "../definitions/DefinitionLink";
 import { TaskLogs } from "../logs/TaskLogs";
+import { useNamedWorkers, WorkerLink } from "../workers/names";
 import { TaskTerminal } from "./TaskTerminal";
 import { privateIp } from "./TaskTable";
 
@@ -79,6 +80,7 @@ const ports = (container: Wire<Container>) =>
 function Body({ task, cluster }: { task: Wire<Task>; cluster: string }) {
     const service = /^service:(.*)/.exec(task.group ?? "")?.[1];
     const worker = shortName(task.containerInstanceArn);
+    const named = useNamedWorkers([task.stoppedReason]);
     const failed = /Failed|Exited/.test(task.stopCode ?? "") || /failed/.test(task.stoppedReason ?? "");
     return (
         <>
@@ -90,7 +92,7 @@ function Body({ task, cluster }: { task: Wire<Task>; cluster: string }) {
                     className="break"
                     styles={{ title: { color: "var(--mantine-color-text)" } }}
                 >
-                    {task.stoppedReason}
+                    {named(task.stoppedReason)}
                 </Alert>
             )}
             <div className="split">
@@ -104,7 +106,7 @@ function Body({ task, cluster }: { task: Wire<Task>; cluster: string }) {
                             Zone: task.availabilityZone,
                             CPU: Number(task.cpu) ? vcpus(Number(task.cpu)) : undefined,
                             Memory: Number(task.memory) ? memory(Number(task.memory)) : undefined,
-                            Worker: worker ? <To href={path`/workers?filter=${worker}`}>{worker}</To> : undefined,
+                            Worker: worker ? <WorkerLink id={worker} /> : undefined,
                             "Started by": task.startedBy,
                         }}
                     />

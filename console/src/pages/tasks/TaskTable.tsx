@@ -13,6 +13,7 @@ import { Section, To } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
 import { useParam } from "../../components/useParam";
 import { DefinitionLink } from "../definitions/DefinitionLink";
+import { useNamedWorkers } from "../workers/names";
 
 const PAGE_SIZE = 10;
 /** ListTasks gives the oldest first, so the latest stopped tasks are at the end of the list. */
@@ -21,6 +22,7 @@ const MAX_STOPPED = 1_000;
 interface Filter {
     cluster: string;
     serviceName?: string;
+    containerInstance?: string;
 }
 
 export const privateIp = (task: Wire<Task>) =>
@@ -70,14 +72,16 @@ interface Props {
     filter: Filter;
     targets?: UseQueryResult<TargetHealthDescription[]>;
     actions?: ReactNode;
+    title?: string;
 }
 
-export function TaskTable({ filter, targets, actions }: Props) {
+export function TaskTable({ filter, targets, actions, title = "Tasks" }: Props) {
     const [tab, setTab] = useParam("tasks", "running");
     const [chosen, setPage] = useParam(`${tab}-page`, "1");
     const page = Math.max(parseInt(chosen) || 1, 1);
     const stopped = tab === "stopped";
     const query = useTasks(filter, stopped ? "STOPPED" : "RUNNING", page);
+    const named = useNamedWorkers(query.data?.tasks.map((task) => task.stoppedReason) ?? []);
     const columns: Record<string, (task: Wire<Task>) => ReactNode> = {
         Task: (task) => (
             <To href={path`/tasks/${filter.cluster}/${shortName(task.taskArn)}`}>
@@ -93,7 +97,7 @@ export function TaskTable({ filter, targets, actions }: Props) {
     if (stopped) {
         columns.Reason = (task) => (
             <Text size="sm" miw={240} className="break">
-                {task.stoppedReason}
+                {named(task.stoppedReason)}
             </Text>
         );
         columns["Exit codes"] = (task) => task.containers?.flatMap((each) => each.exitCode ?? []).join(", ");
@@ -115,7 +119,7 @@ export function TaskTable({ filter, targets, actions }: Props) {
     ];
     return (
         <Section
-            title="Tasks"
+            title={title}
             actions={
                 <>
                     <SegmentedControl size="xs" aria-label="Task status" data={tabs} value={tab} onChange={setTab} />

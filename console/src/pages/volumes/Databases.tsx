@@ -1,15 +1,16 @@
 import { RestoreDatabase } from "../../actions";
 import { allPages, call, listAll } from "../../api/calls";
+import { path } from "../../components/format";
 import { Listing } from "../../components/Listing";
-import { Page } from "../../components/Page";
+import { Page, To } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
 
-function address(endpoint: { Address?: string; Port?: number } | undefined): string | undefined {
+export function address(endpoint: { Address?: string; Port?: number } | undefined): string | undefined {
     return endpoint && `${endpoint.Address}:${endpoint.Port}`;
 }
 
 /** The cache clusters, each with its role in its group and with what it waits for. */
-async function loadCaches() {
+export async function loadCaches() {
     const [clusters, groups, events] = await Promise.all([
         listAll("elasticache", "describeCacheClusters", { ShowCacheNodeInfo: true }, "CacheClusters", "Marker"),
         listAll("elasticache", "describeReplicationGroups", {}, "ReplicationGroups", "Marker"),
@@ -27,6 +28,28 @@ async function loadCaches() {
     }));
 }
 
+export function DatabaseSnapshots({ instance }: { instance?: string }) {
+    return (
+        <Listing
+            title="DB snapshots"
+            label="DB snapshots"
+            source={["rds", "snapshots", instance]}
+            id={(snapshot) => snapshot.DBSnapshotIdentifier}
+            empty="There are no snapshots of instances."
+            load={() =>
+                listAll("rds", "describeDBSnapshots", { DBInstanceIdentifier: instance }, "DBSnapshots", "Marker")
+            }
+            columns={{
+                Snapshot: (snapshot) => snapshot.DBSnapshotIdentifier,
+                Instance: (snapshot) => snapshot.DBInstanceIdentifier,
+                Type: (snapshot) => snapshot.SnapshotType,
+                Status: (snapshot) => <Status of={snapshot.Status} />,
+                Started: (snapshot) => <Time at={snapshot.SnapshotCreateTime} />,
+            }}
+        />
+    );
+}
+
 export default function Databases() {
     return (
         <Page title="Databases">
@@ -38,7 +61,7 @@ export default function Databases() {
                 empty="Create one with aws rds create-db-instance."
                 load={() => listAll("rds", "describeDBInstances", {}, "DBInstances", "Marker")}
                 columns={{
-                    Instance: (instance) => instance.DBInstanceIdentifier,
+                    Instance: ({ DBInstanceIdentifier: name }) => <To href={path`/databases/${name}`}>{name}</To>,
                     Cluster: (instance) => instance.DBClusterIdentifier,
                     Status: (instance) => <Status of={instance.DBInstanceStatus} />,
                     Engine: (instance) => `${instance.Engine} ${instance.EngineVersion}`,
@@ -50,21 +73,7 @@ export default function Databases() {
                     Actions: (instance) => <RestoreDatabase source={instance} />,
                 }}
             />
-            <Listing
-                title="DB snapshots"
-                label="DB snapshots"
-                source={["rds", "snapshots"]}
-                id={(snapshot) => snapshot.DBSnapshotIdentifier}
-                empty="There are no snapshots of instances."
-                load={() => listAll("rds", "describeDBSnapshots", {}, "DBSnapshots", "Marker")}
-                columns={{
-                    Snapshot: (snapshot) => snapshot.DBSnapshotIdentifier,
-                    Instance: (snapshot) => snapshot.DBInstanceIdentifier,
-                    Type: (snapshot) => snapshot.SnapshotType,
-                    Status: (snapshot) => <Status of={snapshot.Status} />,
-                    Started: (snapshot) => <Time at={snapshot.SnapshotCreateTime} />,
-                }}
-            />
+            <DatabaseSnapshots />
             <Listing
                 title="Caches"
                 label="caches"
@@ -73,7 +82,7 @@ export default function Databases() {
                 empty="Create one with aws elasticache create-replication-group."
                 load={loadCaches}
                 columns={{
-                    Cache: (cache) => cache.CacheClusterId,
+                    Cache: ({ CacheClusterId: name }) => <To href={path`/caches/${name}`}>{name}</To>,
                     "Replication group": (cache) => cache.ReplicationGroupId,
                     Role: (cache) => cache.role,
                     Status: (cache) => <Status of={cache.CacheClusterStatus} />,

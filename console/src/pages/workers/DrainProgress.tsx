@@ -1,6 +1,7 @@
 import { List, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { operate } from "../../api/calls";
+import { useNamedWorkers } from "./names";
 
 interface Report {
     leftCount: number;
@@ -13,6 +14,7 @@ export function DrainProgress({ worker }: { worker: string }) {
         queryKey: ["drain-status", worker],
         queryFn: () => operate<Report>("drain-status", { worker }),
     });
+    const named = useNamedWorkers(data?.left.map((each) => each.status) ?? []);
     if (!data || isError) return null;
     if (data.leftCount === 0) return <Text size="sm">It is drained, and can be switched off.</Text>;
     return (
@@ -20,7 +22,7 @@ export function DrainProgress({ worker }: { worker: string }) {
             {data.left.map(({ name, count, status, blocked }) => (
                 <List.Item key={name + status} className="break" fw={blocked ? 600 : undefined}>
                     {name}
-                    {count > 1 && ` (${count} tasks)`} {status}
+                    {count > 1 && ` (${count} tasks)`} {named(status)}
                 </List.Item>
             ))}
         </List>

@@ -1,4 +1,4 @@
-import { Group, Pagination, Paper, Stack, Text, TextInput, Title } from "@mantine/core";
+import { Anchor, Group, Pagination, Paper, Stack, Text, TextInput, Title } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { Search } from "lucide-react";
 import { Link } from "wouter";
@@ -12,41 +12,12 @@ import { Status } from "../../components/Status";
 import { useParam } from "../../components/useParam";
 import { describeInstances, useSummary, workerState, type Summary, type WorkerSummary } from "../overview/summary";
 import { DrainProgress } from "./DrainProgress";
+import { TaskGroups } from "./TaskGroups";
 
 /** Workers of each zone on one page. */
 const PAGE_SIZE = 6;
-const MAX_GROUPS = 12;
-const MAX_SQUARES = 20;
 
-/** A hue in degrees that is the same for equal names. */
-const hue = (name: string) => [...name].reduce((hash, letter) => ((hash + letter.charCodeAt(0)) * 137) % 359, 0);
-
-function TaskGroups({ worker, services }: { worker: WorkerSummary; services: Summary["services"] }) {
-    const groups = Object.entries(worker.groups).sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0]));
-    const link = (group: string) => {
-        // A worker of the Fargate pool runs services of any cluster, whose names may be equal.
-        const [only, other] = services.filter((service) => `service:${service.name}` === group);
-        if (!only) return path`/clusters/${worker.cluster}`;
-        return other ? path`/services?services-filter=${only.name}` : path`/services/${only.cluster}/${only.name}`;
-    };
-    return (
-        <Group gap={6}>
-            {groups.slice(0, MAX_GROUPS).map(([group, count]) => (
-                <Link key={group} href={link(group)} className="group break">
-                    {group.replace(/^service:/, "")} × {count}
-                    <span aria-hidden>
-                        {Array.from({ length: Math.min(count, MAX_SQUARES) }, (_, i) => (
-                            <i key={i} style={{ background: `hsl(${hue(group)} 60% 55%)` }} />
-                        ))}
-                    </span>
-                </Link>
-            ))}
-            {groups.length > MAX_GROUPS && <Text size="xs">and {groups.length - MAX_GROUPS} more</Text>}
-        </Group>
-    );
-}
-
-function Worker({ worker, services }: { worker: WorkerSummary; services: Summary["services"] }) {
+function Worker({ worker, summary }: { worker: WorkerSummary; summary: Summary }) {
     const { cluster, id } = worker;
     const instance = useQuery({
         queryKey: ["ecs", "instance", id, worker.status],
@@ -60,25 +31,28 @@ function Worker({ worker, services }: { worker: WorkerSummary; services: Summary
                 <Group justify="space-between" gap="xs">
                     <Group gap="xs">
                         <Title order={3} className="break" title={id}>
-                            {worker.name}
+                            <Anchor component={Link} href={path`/workers/${id}`} inherit>
+                                {worker.name}
+                            </Anchor>
                         </Title>
                         <Status of={workerState(worker)} />
                     </Group>
-                    {instance && <DrainWorker cluster={cluster} instance={instance} />}
+                    {instance && <DrainWorker cluster={cluster} name={worker.name} instance={instance} />}
                 </Group>
                 <Text size="xs" c="dimmed" className="break">
                     Cluster {cluster} · {worker.tasks} {worker.tasks === 1 ? "task" : "tasks"}
                 </Text>
                 <Meter label="CPU" free={worker.freeCpu} total={worker.cpu} format={vcpus} />
                 <Meter label="Memory" free={worker.freeMemory} total={worker.memory} format={memory} />
-                <TaskGroups worker={worker} services={services} />
+                <TaskGroups worker={worker} summary={summary} />
                 {worker.status === "DRAINING" && <DrainProgress worker={id} />}
             </Stack>
         </Paper>
     );
 }
 
-function Zones({ workers, services }: Summary) {
+function Zones({ summary }: { summary: Summary }) {
+    const { workers } = summary;
     const [filter, setFilter] = useParam("filter");
     const [chosen, setPage] = useParam("page", "1");
     if (workers.length === 0) return <Empty>No worker has joined. Add one with gantry join.</Empty>;
@@ -122,7 +96,7 @@ function Zones({ workers, services }: Summary) {
                     >
                         <div className="cards">
                             {own.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((worker) => (
-                                <Worker key={worker.id} worker={worker} services={services} />
+                                <Worker key={worker.id} worker={worker} summary={summary} />
                             ))}
                         </div>
                     </Section>
@@ -143,7 +117,7 @@ function Zones({ workers, services }: Summary) {
 export default function Workers() {
     return (
         <Page title="Workers">
-            <Loaded query={useSummary()}>{(summary) => <Zones {...summary} />}</Loaded>
+            <Loaded query={useSummary()}>{(summary) => <Zones summary={summary} />}</Loaded>
         </Page>
     );
 }

@@ -55,8 +55,8 @@ class ConsoleIT {
 
     private static void run(String file) throws Exception {
         SharedInstallation shared = SharedInstallation.get();
-        if (file.startsWith("queues")) {
-            // Builds the image of their engine.
+        if (file.startsWith("queues") || file.startsWith("pages")) {
+            // Builds the image of the engine that queues and databases run on.
             var _ = new Databases("us-east-1", "postgres");
         }
         GantryScript gantry = shared.gantry;

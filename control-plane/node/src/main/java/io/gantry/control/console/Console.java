@@ -41,6 +41,7 @@ public record Console(
                     "status",
                     "summary",
                     "findings",
+                    "waivers",
                     "faults")
             .map(name -> "gantry/" + name)
             .collect(Collectors.toUnmodifiableSet());
