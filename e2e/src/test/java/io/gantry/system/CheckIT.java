@@ -2,9 +2,9 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.gantry.common.time.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,9 @@ import software.amazon.awssdk.services.route53.Route53Client;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares the verdicts of {@code gantry check} with real deployments of the examples, in which one member is broken. */
+/**
+ * Compares the verdicts of {@code gantry check} with real deployments of the examples, in which one member is broken.
+ */
 @Tag("check")
 final class CheckIT {
     private static final Path EXAMPLES = Path.of("../examples").toAbsolutePath().normalize();
@@ -49,7 +51,9 @@ final class CheckIT {
                     new Change("aws_lb_listener.https", "ssl_policy = \"ELBSecurityPolicy-Unknown\"")),
             "scaling",
             List.of(
-                    new Change("aws_iam_role_policy_attachment.execution", "policy_arn = \"arn:aws:iam::aws:policy/Unknown\""),
+                    new Change(
+                            "aws_iam_role_policy_attachment.execution",
+                            "policy_arn = \"arn:aws:iam::aws:policy/Unknown\""),
                     new Change("aws_ecs_service.app", "deployment_maximum_percent = 50")),
             "ec2",
             List.of(
@@ -69,7 +73,12 @@ final class CheckIT {
 
     static Stream<String> terraformExamples() throws Exception {
         try (Stream<Path> all = Files.list(EXAMPLES.resolve("terraform"))) {
-            return all.map(each -> each.getFileName().toString()).filter(name -> !name.equals("modules")).sorted().toList().stream();
+            return all
+                    .map(each -> each.getFileName().toString())
+                    .filter(name -> !name.equals("modules"))
+                    .sorted()
+                    .toList()
+                    .stream();
         }
     }
 
@@ -81,7 +90,9 @@ final class CheckIT {
 
         Path override = directory.resolve("stack/change_override.tf");
         for (Change change : CHANGES.get(example)) {
-            Files.writeString(override, "resource \"%s\" {\n%s\n}\n".formatted(change.address().replace(".", "\" \""), change.argument()));
+            Files.writeString(
+                    override,
+                    "resource \"%s\" {\n%s\n}\n".formatted(change.address().replace(".", "\" \""), change.argument()));
             JsonNode report = check(terraform.plan());
             assertThat(terraform.failedResources("-target=" + change.address()))
                     .as("%s: %s", change, report.toPrettyString())
@@ -101,7 +112,9 @@ final class CheckIT {
                         "services", "configuration {\nmanaged_storage_configuration {\nkms_key_id = \"key\"\n}\n}",
                         "scaling", "log_group_class = \"DELIVERY\"")
                 .get(example);
-        Files.writeString(directory.resolve("stack/change_override.tf"), "resource \"%s\" {\n%s\n}\n".formatted(address.replace(".", "\" \""), argument));
+        Files.writeString(
+                directory.resolve("stack/change_override.tf"),
+                "resource \"%s\" {\n%s\n}\n".formatted(address.replace(".", "\" \""), argument));
         Path plan = terraform.plan();
         Set<String> leftOut = created(plan);
         JsonNode report = check(plan);
@@ -110,7 +123,9 @@ final class CheckIT {
         leftOut.removeAll(created(terraform.plan("-exclude=" + address)));
         assertThat(leftOut.remove(address)).isTrue();
         Set<String> certain = texts(report.path("dependents").path(address));
-        assertThat(leftOut).anyMatch(each -> each.startsWith("aws_ecs_service.")).containsAll(certain);
+        assertThat(leftOut)
+                .anyMatch(each -> each.startsWith("aws_ecs_service."))
+                .containsAll(certain);
         leftOut.removeAll(certain);
         assertThat(texts(report.path("possibleDependents"))).containsAll(leftOut);
     }
@@ -132,8 +147,16 @@ final class CheckIT {
         JsonNode report = check(Files.writeString(directory.resolve("web.yaml"), changed));
 
         try (var stacks = SharedInstallation.get().client(CloudFormationClient.builder(), 1, REGION)) {
-            String stack = stacks.createStack(r -> r.stackName(resource).templateBody(changed).capabilities(Capability.CAPABILITY_IAM)).stackId();
-            Await.PROCESSES.until("the rollback", () -> stacks.describeStacks(r -> r.stackName(stack)).stacks().getFirst().stackStatusAsString().equals("ROLLBACK_COMPLETE"));
+            String stack = stacks.createStack(
+                            r -> r.stackName(resource).templateBody(changed).capabilities(Capability.CAPABILITY_IAM))
+                    .stackId();
+            Await.PROCESSES.until(
+                    "the rollback",
+                    () -> stacks.describeStacks(r -> r.stackName(stack))
+                            .stacks()
+                            .getFirst()
+                            .stackStatusAsString()
+                            .equals("ROLLBACK_COMPLETE"));
             List<String> failed = stacks.describeStackEventsPaginator(r -> r.stackName(stack)).stackEvents().stream()
                     .filter(event -> event.resourceStatus() == ResourceStatus.CREATE_FAILED)
                     .map(StackEvent::logicalResourceId)
@@ -152,9 +175,16 @@ final class CheckIT {
 
     private Terraform prepare(String example) throws Exception {
         SharedInstallation shared = SharedInstallation.get();
-        shared.run(REGION, directory, "cp", "-R", EXAMPLES.resolve("terraform/modules").toString(), ".");
+        shared.run(
+                REGION,
+                directory,
+                "cp",
+                "-R",
+                EXAMPLES.resolve("terraform/modules").toString(),
+                ".");
         Path stack = Files.createDirectory(directory.resolve("stack"));
-        var terraform = new Terraform(EXAMPLES.resolve("terraform").resolve(example).toString(), 6, REGION, stack);
+        var terraform =
+                new Terraform(EXAMPLES.resolve("terraform").resolve(example).toString(), 6, REGION, stack);
         var variables = new ArrayList<>(List.of("name = \"check-%s\"".formatted(example)));
         if (example.equals("https")) {
             try (var dns = shared.client(Route53Client.builder(), 1, "us-east-1")) {
@@ -162,8 +192,14 @@ final class CheckIT {
             }
             variables.add("zone = \"check.test\"");
         } else if (example.equals("services")) {
-            shared.run(REGION, stack, "sh", "-c", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=check.test -keyout key.pem -out certificate.pem");
-            variables.add("certificate_pem = <<END\n%sEND".formatted(Files.readString(stack.resolve("certificate.pem"))));
+            shared.run(
+                    REGION,
+                    stack,
+                    "sh",
+                    "-c",
+                    "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=check.test -keyout key.pem -out certificate.pem");
+            variables.add(
+                    "certificate_pem = <<END\n%sEND".formatted(Files.readString(stack.resolve("certificate.pem"))));
             variables.add("private_key_pem = <<END\n%sEND".formatted(Files.readString(stack.resolve("key.pem"))));
         }
         Files.write(stack.resolve("terraform.tfvars"), variables);
@@ -178,14 +214,18 @@ final class CheckIT {
     }
 
     private static Set<String> subjects(JsonNode report, String verdict) {
-        return new TreeSet<>(report.path("findings").valueStream()
+        return new TreeSet<>(report.path("findings")
+                .valueStream()
                 .filter(each -> each.path("verdict").asString().equals(verdict))
                 .map(each -> each.path("subject").asString())
                 .toList());
     }
 
     private static Set<String> created(Path plan) {
-        return new TreeSet<>(JsonMapper.shared().readTree(plan).path("resource_changes").valueStream()
+        return new TreeSet<>(JsonMapper.shared()
+                .readTree(plan)
+                .path("resource_changes")
+                .valueStream()
                 .filter(each -> each.path("mode").asString().equals("managed"))
                 .map(each -> each.path("address").asString())
                 .toList());

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs a stack of {@code src/test/terraform} with OpenTofu against the shared installation. */
 final class Terraform {
@@ -78,14 +78,30 @@ final class Terraform {
 
     /** Plans the stack as if nothing existed yet, and returns the plan in JSON. */
     Path plan(String... options) throws IOException, InterruptedException {
-        tofu("plan", Stream.concat(Stream.of("-state=empty.tfstate", "-out=plan"), Stream.of(options)).toArray(String[]::new));
-        installation.run(region, directory, "sh", "-c", "\"$0\" show -json plan > plan.json", tools.resolve("bin/tofu").toString());
+        tofu(
+                "plan",
+                Stream.concat(Stream.of("-state=empty.tfstate", "-out=plan"), Stream.of(options))
+                        .toArray(String[]::new));
+        installation.run(
+                region,
+                directory,
+                "sh",
+                "-c",
+                "\"$0\" show -json plan > plan.json",
+                tools.resolve("bin/tofu").toString());
         return directory.resolve("plan.json");
     }
 
     /** Applies the stack, and returns the addresses of the resources that have failed. */
     Set<String> failedResources(String option) throws IOException, InterruptedException {
-        installation.run(region, directory, "sh", "-c", "\"$0\" apply -json -auto-approve \"$1\" > apply.json || true", tools.resolve("bin/tofu").toString(), option);
+        installation.run(
+                region,
+                directory,
+                "sh",
+                "-c",
+                "\"$0\" apply -json -auto-approve \"$1\" > apply.json || true",
+                tools.resolve("bin/tofu").toString(),
+                option);
         return Files.readAllLines(directory.resolve("apply.json")).stream()
                 .filter(line -> line.startsWith("{"))
                 .map(JsonMapper.shared()::readTree)

@@ -120,7 +120,8 @@ public final class CheckCommand implements Callable<Integer> {
                         .map(each -> "'" + each.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining(" ")));
         if (!exclusions.services().isEmpty()) {
-            lines.add("    The rest lacks these ECS services, so correct what they need instead: " + String.join(", ", exclusions.services()));
+            lines.add("    The rest lacks these ECS services, so correct what they need instead: "
+                    + String.join(", ", exclusions.services()));
         }
         exclusions.dependents().forEach((address, dependents) -> {
             if (!dependents.isEmpty()) {
@@ -128,7 +129,9 @@ public final class CheckCommand implements Callable<Integer> {
             }
         });
         if (!exclusions.possibleDependents().isEmpty()) {
-            lines.add("    A plan does not show what local values and dynamic blocks refer to, so these may be left out too: " + String.join(", ", exclusions.possibleDependents()));
+            lines.add(
+                    "    A plan does not show what local values and dynamic blocks refer to, so these may be left out too: "
+                            + String.join(", ", exclusions.possibleDependents()));
         }
         lines.add("    \"tofu plan\" with the same arguments lists what remains.");
         return lines;
@@ -145,7 +148,9 @@ public final class CheckCommand implements Callable<Integer> {
                     files.addObject().put("file", result.file().toString()).put("error", result.error());
             result.exclusions().arguments().forEach(file.putArray("arguments")::add);
             ObjectNode dependents = file.putObject("dependents");
-            result.exclusions().dependents().forEach((address, others) -> others.forEach(dependents.putArray(address)::add));
+            result.exclusions()
+                    .dependents()
+                    .forEach((address, others) -> others.forEach(dependents.putArray(address)::add));
             result.exclusions().possibleDependents().forEach(file.putArray("possibleDependents")::add);
             ArrayNode list = file.putArray("findings");
             result.findings()

@@ -38,7 +38,10 @@ public final class Checker {
 
     /** The findings of a file, or why it could not be checked. */
     public record Result(
-            Path file, List<Finding> findings, Exclusions exclusions, @Nullable String error) {}
+            Path file,
+            List<Finding> findings,
+            Exclusions exclusions,
+            @Nullable String error) {}
 
     private final Map<String, String> parameters;
     private final Set<String> unusedParameters;

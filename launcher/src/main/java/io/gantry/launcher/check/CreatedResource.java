@@ -18,8 +18,14 @@ final class CreatedResource {
         this.operation = operation.toLowerCase(Locale.ROOT);
         for (SdkPojo message : List.of(response, request)) {
             RequestMembers.forEachText(
-                    message, (member, text) -> texts.add(Map.entry(member.toLowerCase(Locale.ROOT), text)));
+                    message,
+                    (member, text) -> texts.add(Map.entry(member.toLowerCase(Locale.ROOT), withoutZonePrefix(text))));
         }
+    }
+
+    /** Route 53 answers with a prefix before the id of a zone, and takes the id without it. */
+    static String withoutZonePrefix(String text) {
+        return text.replaceFirst("^/hostedzone/", "");
     }
 
     /** The value of an attribute, or of the one that suits the argument if the attribute is {@code id} or empty. */
@@ -27,7 +33,8 @@ final class CreatedResource {
         if (attribute.equals("arn") || (attribute.matches("id|") && argument.matches(".*arns?|.*actions"))) {
             return own("arn").or(() -> find("bucket"::equals).map(bucket -> "arn:aws:s3:::" + bucket));
         }
-        if (attribute.matches("id|name|") && argument.matches("(.*_)?(names?|roles?|users?|groups?|bucket)")
+        if (attribute.matches("id|name|")
+                && argument.matches("(.*_)?(names?|roles?|users?|groups?|bucket)")
                 && !argument.contains("security_group")) {
             return own("name").or(() -> find("bucket"::equals));
         }
@@ -35,7 +42,9 @@ final class CreatedResource {
             return own("id").or(() -> own("identifier")).or(() -> own("arn")).or(() -> endingWith("id"));
         }
         String name = attribute.replace("_", "");
-        return find(name::equals).or(() -> endingWith(name)).or(() -> name.endsWith("id") ? own("id") : Optional.empty());
+        return find(name::equals)
+                .or(() -> endingWith(name))
+                .or(() -> name.endsWith("id") ? own("id") : Optional.empty());
     }
 
     /** A member such as GroupId in a call such as CreateSecurityGroup. */

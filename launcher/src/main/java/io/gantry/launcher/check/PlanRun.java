@@ -25,7 +25,9 @@ import software.amazon.awssdk.utils.builder.Buildable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Creates the new resources of a plan on an {@link OfflineNode}, with the calls that Terraform's provider would make. */
+/**
+ * Creates the new resources of a plan on an {@link OfflineNode}, with the calls that Terraform's provider would make.
+ */
 final class PlanRun {
     /** The operations whose requests are built in full, so that any error of theirs is one of the plan. */
     private static final Pattern COMPLETE = Pattern.compile(
@@ -69,6 +71,11 @@ final class PlanRun {
         boolean exact = arguments.isExact();
         if (type.endsWith("parameter_group")) {
             checkParameters(values, resource);
+        } else if (type.equals("aws_s3_bucket") && instance.values().hasNonNull("region")) {
+            // Only version 6 of the provider knows the region in a plan.
+            resource.undecided(
+                    "the provider reads its tags from the endpoint's host with the account id in front",
+                    "Make that name resolve; see docs/storage/s3.md.");
         } else if (type.equals("aws_lb_listener_rule")) {
             values.putIfAbsent("priority", values.numberNode(priorities--));
         } else if (type.equals("aws_ecs_task_definition")) {
@@ -89,7 +96,12 @@ final class PlanRun {
             }
         }
         for (Call call : calls.subList(1, calls.size())) {
-            call.arguments().put(call.self(), self == null ? null : self.attribute("id", call.self()).orElse(null));
+            call.arguments()
+                    .put(
+                            call.self(),
+                            self == null
+                                    ? null
+                                    : self.attribute("id", call.self()).orElse(null));
             call(call, mapper, exact, resource);
         }
         List<String> unsent = mapper.unsent().stream()
@@ -103,7 +115,8 @@ final class PlanRun {
 
     /** Gives a service a definition that suits it, if the node lacks the planned one. Returns whether it did. */
     private boolean replaceDefinition(Instance service, ObjectNode values, Finding.Resource resource) {
-        boolean unknown = plan.configuration().dependencies(service.declaration()).stream().anyMatch(standInDefinitions::contains)
+        boolean unknown = plan.configuration().dependencies(service.declaration()).stream()
+                        .anyMatch(standInDefinitions::contains)
                 || !values.path("task_definition").asString("").startsWith("arn:");
         if (!values.has("task_definition") || !unknown) {
             return false;
@@ -174,8 +187,11 @@ final class PlanRun {
         if (!call.operation().endsWith("Namespace")) {
             return response;
         }
-        return RequestMembers.structures(send("servicediscovery:ListNamespaces", call.arguments().objectNode()), "Namespaces").stream()
-                .filter(each -> RequestMembers.text(each, "Name").equals(call.arguments().path("name").asString("")))
+        return RequestMembers.structures(
+                        send("servicediscovery:ListNamespaces", call.arguments().objectNode()), "Namespaces")
+                .stream()
+                .filter(each -> RequestMembers.text(each, "Name")
+                        .equals(call.arguments().path("name").asString("")))
                 .findFirst()
                 .orElse(response);
     }

@@ -22,7 +22,8 @@ final class PlannedDefinition {
                 removeNulls(containers);
                 values.set("container_definitions", containers);
                 MemberCheck.check("ecs:" + DefinitionCheck.OPERATION, values, resource);
-                if (Stream.of("cpu", "memory").noneMatch(name -> values.path(name).isNull())) {
+                if (Stream.of("cpu", "memory")
+                        .noneMatch(name -> values.path(name).isNull())) {
                     DefinitionCheck.validate(request(values), resource);
                 }
                 return true;
@@ -47,7 +48,12 @@ final class PlannedDefinition {
 
     /** Volumes have only their names, and the execution role is taken to be there. */
     private static ObjectNode request(ObjectNode values) {
-        ObjectNode request = values.objectNode().put("family", values.path("family").asString("").isEmpty() ? "family" : values.path("family").asString());
+        ObjectNode request = values.objectNode()
+                .put(
+                        "family",
+                        values.path("family").asString("").isEmpty()
+                                ? "family"
+                                : values.path("family").asString());
         if (values.has("execution_role_arn")) {
             request.put("executionRoleArn", "role");
         }
@@ -64,9 +70,13 @@ final class PlannedDefinition {
 
     /** A request for a definition with the containers, ports and volumes that a service names. */
     static ObjectNode suiting(ObjectNode service) {
-        ObjectNode request = service.objectNode().put("family", "stand-in").put("cpu", "256").put("memory", "512");
+        ObjectNode request =
+                service.objectNode().put("family", "stand-in").put("cpu", "256").put("memory", "512");
         if (service.has("network_configuration")) {
-            request.put("networkMode", "awsvpc").putArray("requiresCompatibilities").add("FARGATE").add("EC2");
+            request.put("networkMode", "awsvpc")
+                    .putArray("requiresCompatibilities")
+                    .add("FARGATE")
+                    .add("EC2");
         }
         var containers = new LinkedHashMap<String, ObjectNode>();
         service.findParents("container_name").stream().distinct().forEach(each -> {
@@ -80,10 +90,16 @@ final class PlannedDefinition {
         ObjectNode other = container(service, "stand-in");
         int port = 60_000;
         for (JsonNode name : service.findValues("port_name")) {
-            other.withArrayProperty("portMappings").addObject().put("containerPort", port++).set("name", name);
+            other.withArrayProperty("portMappings")
+                    .addObject()
+                    .put("containerPort", port++)
+                    .set("name", name);
         }
         service.path("volume_configuration")
-                .forEach(volume -> request.withArrayProperty("volumes").addObject().put("configuredAtLaunch", true).set("name", volume.path("name")));
+                .forEach(volume -> request.withArrayProperty("volumes")
+                        .addObject()
+                        .put("configuredAtLaunch", true)
+                        .set("name", volume.path("name")));
         request.putArray("containerDefinitions").addAll(containers.values()).add(other);
         return request;
     }

@@ -66,14 +66,18 @@ final class ProviderCalls {
             case "aws_network_acl_rule" -> values.put("egress", values.has("egress"));
             case "aws_internet_gateway" -> addLater("ec2:AttachInternetGateway", "internet_gateway_id", "vpc_id");
             case "aws_security_group" -> securityGroup();
-            case "aws_security_group_rule", "aws_vpc_security_group_ingress_rule", "aws_vpc_security_group_egress_rule" -> {
-                boolean egress = type.contains("egress") || values.path("type").asString("").equals("egress");
+            case "aws_security_group_rule",
+                    "aws_vpc_security_group_ingress_rule",
+                    "aws_vpc_security_group_egress_rule" -> {
+                boolean egress = type.contains("egress")
+                        || values.path("type").asString("").equals("egress");
                 ObjectNode rule = values.deepCopy().without(List.of("type", "security_group_id"));
                 values.retain("security_group_id").putArray("ip_permissions").add(permission(rule));
                 move(values, "security_group_id", values, "group_id");
                 return "ec2:AuthorizeSecurityGroup" + (egress ? "Egress" : "Ingress");
             }
-            case "aws_instance" -> values.put("min_count", 1).put("max_count", 1).remove("user_data");
+            case "aws_instance" ->
+                values.put("min_count", 1).put("max_count", 1).remove("user_data");
             case "aws_launch_template" -> nest("launch_template_data", "name", "description");
             case "aws_autoscaling_group" -> {
                 blocks(values, "launch_template").forEach(template -> {
@@ -93,7 +97,11 @@ final class ProviderCalls {
             case "aws_lb_listener" -> {
                 values.putIfAbsent("protocol", JSON.stringNode(values.has("certificate_arn") ? "HTTPS" : "HTTP"));
                 if (values.has("certificate_arn")) {
-                    move(values, "certificate_arn", values.putArray("certificates").addObject(), "certificate_arn");
+                    move(
+                            values,
+                            "certificate_arn",
+                            values.putArray("certificates").addObject(),
+                            "certificate_arn");
                 }
             }
             case "aws_lb_listener_rule" ->
@@ -111,9 +119,11 @@ final class ProviderCalls {
             case "aws_ecs_cluster_capacity_providers" ->
                 Stream.of("capacity_providers", "default_capacity_provider_strategy")
                         .forEach(name -> values.putIfAbsent(name, JSON.arrayNode()));
-            case "aws_cloudwatch_log_group" -> addLater("logs:PutRetentionPolicy", "log_group_name", "retention_in_days");
+            case "aws_cloudwatch_log_group" ->
+                addLater("logs:PutRetentionPolicy", "log_group_name", "retention_in_days");
             case "aws_cloudwatch_metric_alarm" -> pairs("dimensions", "name");
-            case "aws_route53_zone" -> values.put("caller_reference", values.path("name").asString("zone"));
+            case "aws_route53_zone" ->
+                values.put("caller_reference", values.path("name").asString("zone"));
             case "aws_route53_record" -> record();
             case "aws_s3_bucket" -> values.putIfAbsent("bucket", JSON.nullNode());
             case "aws_s3_bucket_server_side_encryption_configuration" ->
@@ -170,7 +180,11 @@ final class ProviderCalls {
                         "ipv6_ranges.cidr_ipv6", List.of("ipv6_cidr_blocks", "cidr_ipv6"),
                         "prefix_list_ids.prefix_list_id", List.of("prefix_list_ids", "prefix_list_id"),
                         "user_id_group_pairs.group_id",
-                                List.of("security_groups", "source_security_group_id", "referenced_security_group_id", "selves"))
+                                List.of(
+                                        "security_groups",
+                                        "source_security_group_id",
+                                        "referenced_security_group_id",
+                                        "selves"))
                 .forEach((path, names) -> names.stream()
                         .filter(rule::has)
                         .map(rule::get)
@@ -203,7 +217,11 @@ final class ProviderCalls {
         ObjectNode arguments = JSON.objectNode();
         BALANCER_ATTRIBUTES.forEach((name, key) -> {
             if (values.has(name)) {
-                move(values, name, arguments.withArrayProperty("attributes").addObject().put("key", key), "value");
+                move(
+                        values,
+                        name,
+                        arguments.withArrayProperty("attributes").addObject().put("key", key),
+                        "value");
             }
         });
         if (!arguments.isEmpty()) {
@@ -216,14 +234,19 @@ final class ProviderCalls {
                 .forEach(network -> values.putObject("network_configuration")
                         .set(
                                 "awsvpc_configuration",
-                                network.put("assign_public_ip", network.has("assign_public_ip") ? "ENABLED" : "DISABLED")));
+                                network.put(
+                                        "assign_public_ip", network.has("assign_public_ip") ? "ENABLED" : "DISABLED")));
         ObjectNode deployment = take("deployment_configuration").findFirst().orElseGet(JSON::objectNode);
         if (values.path("scheduling_strategy").asString("").equals("DAEMON")) {
             values.remove(List.of("desired_count", "deployment_maximum_percent", "deployment_minimum_healthy_percent"));
         } else if (!values.hasNonNull("desired_count")) {
             values.put("desired_count", 0);
         }
-        Stream.of("deployment_minimum_healthy_percent", "deployment_maximum_percent", "deployment_circuit_breaker", "alarms")
+        Stream.of(
+                        "deployment_minimum_healthy_percent",
+                        "deployment_maximum_percent",
+                        "deployment_circuit_breaker",
+                        "alarms")
                 .forEach(name -> move(values, name, deployment, name));
         values.set("deployment_configuration", deployment);
     }
@@ -234,7 +257,8 @@ final class ProviderCalls {
             move(alias, "name", alias, "dns_name");
             values.set("alias_target", alias.put("evaluate_target_health", alias.has("evaluate_target_health")));
         });
-        take("weighted_routing_policy").forEach(policy -> values.put("weight", policy.path("weight").asInt(0)));
+        take("weighted_routing_policy")
+                .forEach(policy -> values.put("weight", policy.path("weight").asInt(0)));
         take("failover_routing_policy").forEach(policy -> move(policy, "type", values, "failover"));
         move(values, "multivalue_answer_routing_policy", values, "multi_value_answer");
         JsonNode records = values.remove("records");
@@ -243,21 +267,39 @@ final class ProviderCalls {
         } else if (records != null) {
             // The provider adds the quotes of a text, and the zone to a relative name.
             String quote = values.path("type").asString("").matches("TXT|SPF") ? "\"" : "";
-            records.forEach(each -> values.withArrayProperty("resource_records").addObject().put("value", quote + each.asString("") + quote));
+            records.forEach(each -> values.withArrayProperty("resource_records")
+                    .addObject()
+                    .put("value", quote + each.asString("") + quote));
         }
         nest("resource_record_set", "zone_id");
-        move(values, "resource_record_set", values.putObject("change_batch").putArray("changes").addObject().put("action", "UPSERT"), "resource_record_set");
+        move(
+                values,
+                "resource_record_set",
+                values.putObject("change_batch").putArray("changes").addObject().put("action", "UPSERT"),
+                "resource_record_set");
     }
 
     private void table() {
-        move(values, "stream_enabled", values.putObject("stream_specification"), "stream_enabled");
-        take("server_side_encryption").forEach(block -> move(block, "kms_key_arn", values.putObject("sse_specification"), "kms_master_key_id"));
-        take("attribute").forEach(each -> values.withArrayProperty("attribute_definitions").addObject()
-                .put("attribute_name", each.path("name").asString(""))
-                .put("attribute_type", each.path("type").asString("")));
+        if (values.has("stream_enabled")) {
+            move(values, "stream_enabled", values.putObject("stream_specification"), "stream_enabled");
+        }
+        take("server_side_encryption")
+                .forEach(block ->
+                        move(block, "kms_key_arn", values.putObject("sse_specification"), "kms_master_key_id"));
+        take("attribute")
+                .forEach(each -> values.withArrayProperty("attribute_definitions")
+                        .addObject()
+                        .put("attribute_name", each.path("name").asString(""))
+                        .put("attribute_type", each.path("type").asString("")));
         for (String key : List.of("hash", "range")) {
             if (values.has(key + "_key")) {
-                move(values, key + "_key", values.withArrayProperty("key_schema").addObject().put("key_type", key.equals("hash") ? "HASH" : "RANGE"), "attribute_name");
+                move(
+                        values,
+                        key + "_key",
+                        values.withArrayProperty("key_schema")
+                                .addObject()
+                                .put("key_type", key.equals("hash") ? "HASH" : "RANGE"),
+                        "attribute_name");
             }
         }
         take("point_in_time_recovery").filter(block -> block.has("enabled")).forEach(_ -> {
@@ -285,7 +327,8 @@ final class ProviderCalls {
 
     private static JsonNode joined(JsonNode list) {
         return list.isArray()
-                ? JSON.stringNode(String.join(",", list.valueStream().map(each -> each.asString("")).toList()))
+                ? JSON.stringNode(String.join(
+                        ",", list.valueStream().map(each -> each.asString("")).toList()))
                 : list;
     }
 
@@ -299,7 +342,8 @@ final class ProviderCalls {
     private void pairs(String name, String key) {
         if (values.path(name) instanceof ObjectNode map) {
             ArrayNode list = values.putArray(name);
-            map.properties().forEach(each -> list.addObject().put(key, each.getKey()).set("value", each.getValue()));
+            map.properties()
+                    .forEach(each -> list.addObject().put(key, each.getKey()).set("value", each.getValue()));
         }
     }
 

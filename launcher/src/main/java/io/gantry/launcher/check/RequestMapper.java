@@ -67,6 +67,8 @@ final class RequestMapper {
             Map.entry("maximumPercent", "deployment_maximum_percent"),
             Map.entry("clientAliases", "client_alias"),
             Map.entry("serviceRegistries", "service_registries"),
+            Map.entry("targetGroupPairInfoList", "target_group_pair_info"),
+            Map.entry("blueGreenDeploymentConfiguration", "blue_green_deployment_config"),
             Map.entry("applicationName", "app_name"),
             Map.entry("lifecyclePolicyText", "policy"),
             Map.entry("policyText", "policy"),

@@ -140,7 +140,11 @@ final class StandIns {
                             RequestMembers.text(each, "AvailabilityZone"), RequestMembers.text(each, "SubnetId")));
             return List.copyOf(byZone.values());
         }
-        return result.isEmpty() ? List.of("stand-in") : RequestMembers.texts(response, result);
+        return result.isEmpty()
+                ? List.of("stand-in")
+                : RequestMembers.texts(response, result).stream()
+                        .map(CreatedResource::withoutZonePrefix)
+                        .toList();
     }
 
     /**

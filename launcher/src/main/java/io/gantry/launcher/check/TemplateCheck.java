@@ -63,7 +63,8 @@ final class TemplateCheck {
             }
             var resource = new Finding.Resource(id, declared.type());
             findings.put(id, resource);
-            String condition = Objects.requireNonNull(bound.template().resources().get(id)).condition();
+            String condition =
+                    Objects.requireNonNull(bound.template().resources().get(id)).condition();
             if (condition != null && !bound.conditions().containsKey(condition)) {
                 resource.onlyIf("the condition %s holds".formatted(condition));
             }

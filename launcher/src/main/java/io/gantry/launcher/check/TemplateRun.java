@@ -94,7 +94,8 @@ final class TemplateRun implements Providers {
         String condition =
                 Objects.requireNonNull(bound.template().resources().get(id)).condition();
         if ((condition != null && !bound.conditions().containsKey(condition))
-                || declared.dependencies().stream().anyMatch(each -> inexact.contains(each) || !created.containsKey(each))) {
+                || declared.dependencies().stream()
+                        .anyMatch(each -> inexact.contains(each) || !created.containsKey(each))) {
             inexact.add(id);
         }
         try {

@@ -152,6 +152,29 @@ class VerdictsTest {
     }
 
     @Test
+    void whatAnInstallationOrItsClientMustProvideIsNamed() throws IOException {
+        assertThat(verdicts(new PlanText()
+                        .resource(
+                                "aws_dynamodb_table.a",
+                                "name: table, billing_mode: PAY_PER_REQUEST, hash_key: id, attribute: [{name: id, type: S}]",
+                                "",
+                                "")
+                        .resource("aws_s3_bucket.a", "bucket: assets, region: us-east-1", "", "")
+                        .resource("aws_route53_zone.a", "name: example.com", "", "")
+                        .resource(
+                                "aws_route53_record.a",
+                                "name: a.example.com, type: A, ttl: 60, records: [192.0.2.1]",
+                                "zone_id: true",
+                                "zone_id: {references: [aws_route53_zone.a.zone_id, aws_route53_zone.a]}")
+                        .toString()))
+                .satisfiesExactly(
+                        each -> assertThat(each).startsWith("UNDECIDED").contains("dynamodb-engine"),
+                        each -> assertThat(each).startsWith("UNDECIDED").contains("account id in front"),
+                        each -> assertThat(each).isEqualTo("RUNS aws_route53_zone.a"),
+                        each -> assertThat(each).isEqualTo("RUNS aws_route53_record.a"));
+    }
+
+    @Test
     void importsAndOpenConditionsAreUndecided() throws IOException {
         assertThat(verdicts("""
                 Parameters: {Database: {Type: String}}
