@@ -36,6 +36,15 @@ public record WaiverCalls(NodeContext node, ApiCatalog catalog, List<ServiceModu
         if (root.level() < Waivers.LEVEL) {
             throw OperatorRefused.invalid("Waivers can be added once all control-plane nodes have been upgraded.");
         }
+        try {
+            return addMissing(names, root);
+        } catch (OperatorRefused raced) {
+            // An earlier attempt of the same call may have added them meanwhile.
+            return addMissing(names, current());
+        }
+    }
+
+    private JsonNode addMissing(List<String> names, State root) {
         return commit(names.stream()
                 .filter(name -> Waivers.WAIVERS.find(root, name) == null)
                 .map(name -> new ResourceCommands.PutResource(Resource.of(name, new Waivers.Waiver(name)))));

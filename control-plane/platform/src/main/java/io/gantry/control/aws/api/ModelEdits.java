@@ -86,6 +86,7 @@ final class ModelEdits {
         return value instanceof SdkPojo nested ? change.apply(nested) : value;
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged value is the same object.
     private static SdkPojo rebuild(SdkPojo model, BiFunction<SdkField<?>, Object, @Nullable Object> change) {
         Buildable builder = null;
         for (SdkField<?> field : model.sdkFields()) {

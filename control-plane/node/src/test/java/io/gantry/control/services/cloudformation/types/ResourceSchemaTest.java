@@ -38,9 +38,9 @@ class ResourceSchemaTest {
         boolean isActedOn() {
             return isProperty()
                     && !handler().isWithoutEffect(name())
-                    && !handler()
-                            .validate(JSON.objectNode().putNull(name()))
-                            .contains("The property " + name() + " is not supported by Gantry.");
+                    && handler().validate(JSON.objectNode().putNull(name())).stream()
+                            .noneMatch(problem ->
+                                    problem.startsWith("The property " + name() + " is not supported by Gantry."));
         }
 
         boolean replaces() {
@@ -142,7 +142,7 @@ class ResourceSchemaTest {
         ObjectNode topic = JSON.objectNode().put("MaximumMessageSize", 1024).put("Size", 1);
         assertThat(ResourceTypes.find("AWS::SNS::Topic").validate(topic))
                 .containsExactly(
-                        "The property MaximumMessageSize is not supported by Gantry.",
+                        "The property MaximumMessageSize is not supported by Gantry. (The operator can accept it without effect: gantry waivers add AWS::SNS::Topic.MaximumMessageSize)",
                         "The property Size is not known.");
     }
 
