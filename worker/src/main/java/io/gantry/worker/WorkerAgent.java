@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
@@ -28,6 +29,7 @@ import io.gantry.worker.endpoints.CredentialStore;
 import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.endpoints.StoredCredentials;
+import io.gantry.worker.endpoints.document.HostFacts;
 import io.gantry.worker.endpoints.http.ApiRelay;
 import io.gantry.worker.endpoints.metrics.MetricsServer;
 import io.gantry.worker.endpoints.metrics.MetricsSettings;
@@ -38,6 +40,7 @@ import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.fence.Guard;
 import io.gantry.worker.journal.Journal;
 import io.gantry.worker.journal.JournalException;
+import io.gantry.worker.linux.ClockAccuracy;
 import io.gantry.worker.logs.AwsLogsRuntime;
 import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
@@ -198,10 +201,19 @@ public final class WorkerAgent implements AutoCloseable {
                         credentials,
                         this::statistics,
                         task -> networks == null ? null : networks.tasks().namespace(task),
+                        this::hostFacts,
                         droppedLogEvents::sum,
                         new EcsCalls(transport, Clock.system(), nodes.endpoints()),
                         new KeySigner(accessKey(), config.region()),
                         Clock.system()));
+    }
+
+    private HostFacts hostFacts(AcsTask task) {
+        ContainerRuntime current = runtime;
+        return new HostFacts(
+                networks == null ? null : networks.tasks().vpc(task),
+                current == null ? ContainerRuntime.Storage.NONE : current.storage(task.arn()),
+                ClockAccuracy.read());
     }
 
     private @Nullable String statistics(ContainerKey key) {

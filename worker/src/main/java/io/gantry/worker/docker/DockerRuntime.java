@@ -6,7 +6,6 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Info;
-import com.github.dockerjava.api.model.Statistics;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.worker.core.AgentAction;
@@ -25,10 +24,10 @@ import io.gantry.worker.docker.image.PulledImages;
 import io.gantry.worker.docker.output.DockerStreams;
 import io.gantry.worker.docker.stats.DockerStats;
 import io.gantry.worker.docker.stats.KernelUsage;
-import io.gantry.worker.docker.stats.RawStatistics;
 import io.gantry.worker.fence.Guard;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
+import io.gantry.worker.runtime.ContainerRuntime.Storage;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
 import io.gantry.worker.runtime.InjectedEnvironment;
@@ -376,8 +375,14 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public @Nullable String statistics(ContainerKey key) {
         String id = watch.running().get(key);
-        Statistics statistics = id == null ? null : stats.reading(id);
-        return statistics == null ? null : RawStatistics.json(statistics);
+        return id == null ? null : stats.json(id);
+    }
+
+    @Override
+    public Storage storage(String taskArn) {
+        // Docker's two names for the same file system.
+        String driver = String.valueOf(info.getDriver()).replaceFirst("^overlay2?$", "overlayfs");
+        return new Storage(driver, storage.usedBytes(taskArn));
     }
 
     @Override

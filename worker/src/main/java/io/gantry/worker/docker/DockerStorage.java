@@ -122,6 +122,10 @@ final class DockerStorage implements AutoCloseable {
         }
     }
 
+    long usedBytes(String taskArn) {
+        return monitor.usedBytes(taskArn);
+    }
+
     void release(String taskArn) throws InterruptedException {
         monitor.release(taskArn);
     }

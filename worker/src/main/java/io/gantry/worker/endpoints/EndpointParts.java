@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
+import io.gantry.worker.endpoints.document.HostFacts;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.RequestSigner;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param secret makes the containers' ids unguessable
  * @param statistics a reading of a container as JSON, or null; may block for seconds
  * @param namespaces the network namespace in which a task may inject faults, or null
+ * @param host returns at once
  * @param worker signs with the worker's own key
  */
 public record EndpointParts(
@@ -31,6 +33,7 @@ public record EndpointParts(
         CredentialStore credentials,
         Function<ContainerKey, @Nullable String> statistics,
         Function<AcsTask, @Nullable Path> namespaces,
+        Function<AcsTask, HostFacts> host,
         LongSupplier droppedLogEvents,
         EcsCalls calls,
         RequestSigner worker,

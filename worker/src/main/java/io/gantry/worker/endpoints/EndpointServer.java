@@ -61,12 +61,12 @@ public final class EndpointServer implements AutoCloseable {
         port = settings.port();
         ids = new ContainerIds(parts.secret());
         tasks = new LocalTasks(parts.state(), ids);
-        ContainerDocument containers = new ContainerDocument(parts.cluster());
+        ContainerDocument containers = new ContainerDocument(parts.cluster(), parts.host());
         routes = new Routes(
                 new MetadataRoutes(
                         tasks,
                         containers,
-                        new TaskDocument(parts.cluster(), parts.zone(), containers),
+                        new TaskDocument(parts.cluster(), parts.zone(), containers, parts.host()),
                         new ResourceTags(parts.calls(), parts.worker(), parts.instanceArn()),
                         new Statistics(parts.statistics(), parts.clock())),
                 new CredentialRoutes(parts.credentials(), tasks),

@@ -53,6 +53,7 @@ public final class Syscalls {
             LINKER.defaultLookup().findOrThrow("lseek"),
             FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT),
             Linker.Option.captureCallState("errno"));
+    private static final MethodHandle ADJTIMEX = function("adjtimex", ADDRESS);
     private static final MethodHandle GETEUID = function("geteuid");
     private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT);
     private static final MethodHandle BIND = function("bind", JAVA_INT, ADDRESS, JAVA_INT);
@@ -139,6 +140,11 @@ public final class Syscalls {
 
     static void statvfs(Path path, MemorySegment struct) throws ErrnoException {
         call(STATVFS, path.toString(), struct);
+    }
+
+    /** Returns the state of the clock. */
+    static int adjtimex(MemorySegment struct) throws ErrnoException {
+        return call(ADJTIMEX, struct);
     }
 
     public static boolean isRoot() {

@@ -13,6 +13,7 @@ import io.gantry.worker.core.LocalContainer;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.fence.Guard;
 import io.gantry.worker.runtime.ContainerRuntime;
+import io.gantry.worker.runtime.ContainerRuntime.Storage;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
 import io.gantry.worker.runtime.NamedFailureException;
@@ -278,6 +279,11 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     @Override
     public @Nullable String statistics(ContainerKey key) {
         return engine.statistics(key);
+    }
+
+    @Override
+    public Storage storage(String taskArn) {
+        return engine.storage(taskArn);
     }
 
     @Override

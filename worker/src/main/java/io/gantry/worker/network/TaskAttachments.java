@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.worker.network.VpcNetworks.Attachment;
 import io.gantry.worker.runtime.TaskNetworks;
+import io.gantry.worker.runtime.TaskNetworks.TaskVpc;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -108,6 +109,12 @@ public final class TaskAttachments implements TaskNetworks {
             prefix.addAll(withFile(serviceConnect.join(serviceConnect.wired(id), namespace, null), "/etc/hosts"));
         }
         return prefix;
+    }
+
+    /** The VPC of a task as it was last applied; null if it has none. Returns at once. */
+    public @Nullable TaskVpc vpc(AcsTask task) {
+        Attachment attachment = networks.find(task.arn().substring(task.arn().lastIndexOf('/') + 1));
+        return attachment == null ? null : new TaskVpc(attachment.vpc().id(), LocalVpc.resolver(attachment.vpc()));
     }
 
     /** The network namespace of a task that enables fault injection; null if it has none. */

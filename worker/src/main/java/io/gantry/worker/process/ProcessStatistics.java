@@ -1,6 +1,7 @@
 package io.gantry.worker.process;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.worker.linux.NetworkCounters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reports the usage of a container's processes in the format of Docker's statistics. There are no network figures, as
+ * Reports the usage of a container's processes in the format of Docker's statistics. There are no network figures if
  * the network is the machine's.
  */
 final class ProcessStatistics {
@@ -37,6 +38,11 @@ final class ProcessStatistics {
         memory.put("limit", field("/proc/meminfo", "MemTotal:") * KIB);
         node.put("name", "/" + name);
         node.put("id", id);
+        processes.stream()
+                .map(one -> NetworkCounters.of(one.pid()))
+                .filter(devices -> !devices.isEmpty())
+                .findFirst()
+                .ifPresent(devices -> node.set("networks", AcsJson.mapper().valueToTree(devices)));
         return node.toString();
     }
 

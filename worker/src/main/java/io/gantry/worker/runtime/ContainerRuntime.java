@@ -77,6 +77,21 @@ public interface ContainerRuntime extends AutoCloseable {
      */
     @Nullable String statistics(ContainerKey key);
 
+    /**
+     * The writable layers and scratch volumes of a task.
+     *
+     * @param driver the container engine's storage driver; null if it has none
+     * @param usedBytes as last measured; 0 if they are not measured
+     */
+    record Storage(@Nullable String driver, long usedBytes) {
+        public static final Storage NONE = new Storage(null, 0);
+    }
+
+    /** Returns at once. */
+    default Storage storage(String taskArn) {
+        return Storage.NONE;
+    }
+
     /** Whether the container engine answers. Blocks, for seconds at worst. */
     boolean healthy();
 

@@ -43,6 +43,9 @@ public interface TaskNetworks {
     record Addresses(
             boolean enforced, String privateIp, @Nullable String publicIp, String resolver) {}
 
+    /** A task's VPC, with the address of its name server. */
+    record TaskVpc(String id, String resolver) {}
+
     /** Waits until the task's VPC and security groups are in effect on this worker. */
     Addresses await(AcsTask task) throws InterruptedException;
 

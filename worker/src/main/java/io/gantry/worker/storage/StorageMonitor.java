@@ -35,7 +35,7 @@ public final class StorageMonitor implements AutoCloseable {
         final Set<Path> directories = ConcurrentHashMap.newKeySet();
         volatile boolean hasNewDirectories;
 
-        @Nullable StorageUsage usage;
+        volatile @Nullable StorageUsage usage;
 
         boolean stopping;
         DiskPressure pressure = DiskPressure.NONE;
@@ -46,7 +46,8 @@ public final class StorageMonitor implements AutoCloseable {
         }
 
         long bytes() {
-            return usage == null ? 0 : usage.bytes();
+            StorageUsage last = usage;
+            return last == null ? 0 : last.bytes();
         }
     }
 
@@ -73,6 +74,12 @@ public final class StorageMonitor implements AutoCloseable {
             task.directories.addAll(directories);
             task.hasNewDirectories = true;
         }
+    }
+
+    /** As last measured; 0 for a task that is not monitored. */
+    public long usedBytes(String taskArn) {
+        Task task = tasks.get(taskArn);
+        return task == null ? 0 : task.bytes();
     }
 
     /** Frees the space of a task whose containers have ended; they stay for hours, for their logs. */

@@ -30,6 +30,7 @@ import io.gantry.worker.endpoints.CredentialStore;
 import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.endpoints.EndpointSettings;
+import io.gantry.worker.endpoints.document.HostFacts;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;
 import io.gantry.worker.session.AccessKey;
@@ -179,6 +180,7 @@ final class EndpointsInContainersTest {
                         known,
                         asked -> runtime().statistics(asked),
                         _ -> null,
+                        _ -> HostFacts.NONE,
                         () -> 0,
                         new EcsCalls(transport, Clock.system(), List.of()),
                         new KeySigner(() -> new AccessKey("A", "S", null), "eu-central-1"),

@@ -8,6 +8,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.ContainerKey;
+import io.gantry.worker.endpoints.document.HostFacts;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
@@ -72,6 +73,7 @@ class EndpointServerTest {
                         credentials,
                         this::reading,
                         _ -> null,
+                        _ -> HostFacts.NONE,
                         () -> 700,
                         new EcsCalls(ecs, Clock.system(), List.of(URI.create("http://a:1"), URI.create("http://b:2"))),
                         new KeySigner(() -> new AccessKey("AKWORKER", "x", null), "us-east-1"),

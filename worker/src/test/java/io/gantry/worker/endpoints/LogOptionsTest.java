@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsContainer.DockerConfig;
 import io.gantry.worker.core.LocalContainer;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.endpoints.document.ContainerDocument;
+import io.gantry.worker.endpoints.document.HostFacts;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
@@ -23,7 +24,7 @@ final class LogOptionsTest {
                 .dockerConfig(new DockerConfig(null, "{}", host))
                 .build();
 
-        JsonNode document = new ContainerDocument("demo")
+        JsonNode document = new ContainerDocument("demo", _ -> HostFacts.NONE)
                 .version4(
                         task,
                         new LocalContainer(spec, web.phase(), web.run(), web.checkup(), null, web.told(), null, null));

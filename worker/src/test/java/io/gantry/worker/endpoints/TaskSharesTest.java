@@ -8,6 +8,7 @@ import io.gantry.common.time.VirtualTime;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.LocalTask;
+import io.gantry.worker.endpoints.document.HostFacts;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
@@ -59,6 +60,7 @@ final class TaskSharesTest {
                         new CredentialStore(),
                         _ -> null,
                         _ -> null,
+                        _ -> HostFacts.NONE,
                         () -> 0,
                         new EcsCalls(new FakeEcs(), time, List.of(URI.create("http://127.0.0.1:1"))),
                         new KeySigner(() -> new AccessKey("id", "x", null), "us-east-1"),

@@ -86,6 +86,15 @@ public final class DockerStats {
         return null;
     }
 
+    /** A reading as JSON. The container engine has no counters for the interface of an awsvpc task. */
+    public @Nullable String json(String id) {
+        Statistics statistics = reading(id);
+        Long pid = processes.get(id);
+        return statistics == null
+                ? null
+                : RawStatistics.json(statistics, pid == null ? Map.of() : kernel.networks(id, pid));
+    }
+
     /** Keeps the one reading there is. */
     private static final class FirstReading extends ResultCallback.Adapter<Statistics> {
         private volatile @Nullable Statistics statistics;

@@ -1,5 +1,6 @@
 package io.gantry.worker.docker.stats;
 
+import io.gantry.worker.linux.NetworkCounters;
 import io.gantry.worker.runtime.ContainerUsage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,16 @@ public final class KernelUsage {
         }
     }
 
+    /** The counters of a container's network devices; empty if the process cannot be seen from here. */
+    Map<String, Map<String, Long>> networks(String id, long pid) {
+        Path process = proc.resolve(Long.toString(pid));
+        try {
+            return groups(process, id).isEmpty() ? Map.of() : NetworkCounters.of(process);
+        } catch (IOException exited) {
+            return Map.of();
+        }
+    }
+
     /** Directories by controller; that of version 2 has no name. Only those that bear the id. */
     private Map<String, Path> groups(Path process, String id) throws IOException {
         Map<String, Path> groups = new HashMap<>();
@@ -105,20 +116,11 @@ public final class KernelUsage {
     }
 
     /** Received and sent; nothing of a container in the machine's own network. */
-    private long[] network(Path process) throws IOException {
-        Path own = proc.resolve("self/ns/net");
-        Path theirs = process.resolve("ns/net");
-        if (Files.isSymbolicLink(own) && Files.readSymbolicLink(own).equals(Files.readSymbolicLink(theirs))) {
-            return new long[2];
-        }
+    private static long[] network(Path process) throws IOException {
         long[] sum = new long[2];
-        for (String line : Files.readAllLines(process.resolve("net/dev"))) {
-            int colon = line.indexOf(':');
-            if (colon > 0 && !line.substring(0, colon).strip().equals("lo")) {
-                String[] columns = line.substring(colon + 1).strip().split("\\s+", -1);
-                sum[0] += Long.parseLong(columns[0]);
-                sum[1] += Long.parseLong(columns[8]);
-            }
+        for (Map<String, Long> device : NetworkCounters.of(process).values()) {
+            sum[0] += device.getOrDefault("rx_bytes", 0L);
+            sum[1] += device.getOrDefault("tx_bytes", 0L);
         }
         return sum;
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Renders the container engine's statistics as JSON, including fields that the library does not model. */
-public final class RawStatistics {
+final class RawStatistics {
     /** The engine's own order; the library forgets it. */
     private static final List<String> ORDER = List.of(
             "read",
@@ -25,7 +25,8 @@ public final class RawStatistics {
 
     private RawStatistics() {}
 
-    public static String json(Statistics statistics) {
+    /** Uses {@code networks} if the container engine reports none. */
+    static String json(Statistics statistics, Map<String, Map<String, Long>> networks) {
         Map<String, Object> raw = statistics.getRawValues();
         Map<String, Object> ordered = new LinkedHashMap<>();
         for (String name : ORDER) {
@@ -34,6 +35,9 @@ public final class RawStatistics {
             }
         }
         raw.forEach(ordered::putIfAbsent);
+        if (!networks.isEmpty() && !(raw.get("networks") instanceof Map<?, ?> own && !own.isEmpty())) {
+            ordered.put("networks", networks);
+        }
         return JsonMapper.shared().writeValueAsString(ordered);
     }
 }

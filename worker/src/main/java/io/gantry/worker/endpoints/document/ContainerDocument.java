@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -23,8 +24,10 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ContainerDocument {
     private static final int MIN_SHARES = 2;
     private final String cluster;
+    private final Function<AcsTask, HostFacts> host;
 
-    public ContainerDocument(String cluster) {
+    public ContainerDocument(String cluster, Function<AcsTask, HostFacts> host) {
+        this.host = host;
         this.cluster = cluster;
     }
 
@@ -36,7 +39,11 @@ public final class ContainerDocument {
         if (container.spec().containerArn() != null) {
             node.put("ContainerARN", container.spec().containerArn());
         }
-        network(node, task, container.facts(), true);
+        HostFacts facts = host.apply(task.spec());
+        network(node, task, container.facts(), facts);
+        if (task.spec().onFargate()) {
+            putIfPresent(node, "Snapshotter", facts.storage().driver());
+        }
         if (container.spec().restartPolicy() != null) {
             node.put("RestartCount", container.restarts());
         }
@@ -45,7 +52,7 @@ public final class ContainerDocument {
 
     public ObjectNode version3(LocalTask task, LocalContainer container) {
         ObjectNode node = common(task, container, false);
-        network(node, task, container.facts(), false);
+        network(node, task, container.facts(), null);
         health(node, container);
         volumes(node, container.facts());
         return node;
@@ -61,6 +68,9 @@ public final class ContainerDocument {
         node.put("Image", spec.image());
         node.put("ImageID", facts == null ? "" : orEmpty(facts.imageId()));
         ports(node, facts, withHostIp);
+        if (!node.has("Ports") && !task.spec().elasticNetworkInterfaces().isEmpty()) {
+            interfacePorts(node, spec);
+        }
         ObjectNode labels = node.putObject("Labels");
         labels(task, container).forEach(labels::put);
         node.put("DesiredStatus", task.stopWanted() ? AcsTask.STOPPED : AcsTask.RUNNING);
@@ -123,6 +133,26 @@ public final class ContainerDocument {
         }
     }
 
+    /** The container engine binds no port of an awsvpc task. */
+    private static void interfacePorts(ObjectNode node, AcsContainer spec) {
+        for (AcsContainer.PortMapping mapping : spec.portMappings()) {
+            if (mapping.containerPort() != null) {
+                node.withArrayProperty("Ports")
+                        .addObject()
+                        .put("ContainerPort", mapping.containerPort())
+                        .put("Protocol", Objects.requireNonNullElse(mapping.protocol(), "tcp"))
+                        .put("HostPort", mapping.containerPort());
+            }
+        }
+    }
+
+    /** Fargate gives the cluster's ARN, and the agent of a container instance its name. */
+    static String clusterOf(AcsTask task, String clusterOfWorker) {
+        return task.onFargate() && task.taskClusterArn() != null
+                ? task.taskClusterArn()
+                : task.clusterOr(clusterOfWorker);
+    }
+
     public static void volumes(ObjectNode node, @Nullable RuntimeFacts facts) {
         RuntimeFacts.Details details = facts == null ? null : facts.details();
         if (details == null || details.mounts().isEmpty()) {
@@ -150,7 +180,7 @@ public final class ContainerDocument {
         if (details != null) {
             labels.putAll(details.labels());
         }
-        labels.put("com.amazonaws.ecs.cluster", task.spec().clusterOr(cluster));
+        labels.put("com.amazonaws.ecs.cluster", clusterOf(task.spec(), cluster));
         labels.put("com.amazonaws.ecs.container-name", container.name());
         labels.put("com.amazonaws.ecs.task-arn", task.arn());
         labels.put(
@@ -211,13 +241,15 @@ public final class ContainerDocument {
         }
     }
 
-    private static void network(ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts, boolean detailed) {
+    /** {@code host} is null in version 3. */
+    private static void network(
+            ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts, @Nullable HostFacts host) {
         String mode = task.spec().networkMode();
         ObjectNode network = node.putArray("Networks").addObject();
         network.put("NetworkMode", mode == null || mode.isEmpty() ? "bridge" : mode);
         if (!task.spec().elasticNetworkInterfaces().isEmpty()) {
             InterfaceDocument.write(
-                    network, task.spec().elasticNetworkInterfaces().getFirst(), detailed);
+                    network, task.spec().elasticNetworkInterfaces().getFirst(), host);
             return;
         }
         // In the machine's own network the agent shows an empty address.

@@ -1,7 +1,7 @@
 package io.gantry.worker.endpoints.document;
 
 import io.gantry.common.acs.AcsNetworkInterface;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -12,12 +12,12 @@ final class InterfaceDocument {
     /**
      * Adds the interface's members to {@code network}.
      *
-     * @param detailed whether to include those that version 4 adds
+     * @param host for the members that version 4 adds; null in version 3
      */
-    static void write(ObjectNode network, AcsNetworkInterface eni, boolean detailed) {
+    static void write(ObjectNode network, AcsNetworkInterface eni, @Nullable HostFacts host) {
         ArrayNode addresses = network.putArray("IPv4Addresses");
         eni.ipv4Addresses().forEach(address -> addresses.add(address.privateAddress()));
-        if (!detailed) {
+        if (host == null) {
             return;
         }
         network.put("AttachmentIndex", 0);
@@ -29,10 +29,13 @@ final class InterfaceDocument {
             network.put("IPv4SubnetCIDRBlock", subnet(gateway));
             network.put("SubnetGatewayIpv4Address", gateway);
         }
-        putIfNotEmpty(network, "DomainNameServers", eni.domainNameServers());
-        putIfNotEmpty(network, "DomainNameSearchList", eni.domainName());
-        if (eni.privateDnsName() != null) {
-            network.put("PrivateDNSName", eni.privateDnsName());
+        if (host.vpc() != null) {
+            network.putArray("DomainNameServers").add(host.vpc().resolver());
+        }
+        String name = eni.privateDnsName();
+        if (name != null) {
+            network.putArray("DomainNameSearchList").add(name.substring(name.indexOf('.') + 1));
+            network.put("PrivateDNSName", name);
         }
     }
 
@@ -43,11 +46,5 @@ final class InterfaceDocument {
         return gateway.substring(0, dot)
                 + (Integer.parseInt(gateway.substring(dot, slash)) - 1)
                 + gateway.substring(slash);
-    }
-
-    private static void putIfNotEmpty(ObjectNode node, String name, List<String> values) {
-        if (!values.isEmpty()) {
-            values.forEach(node.putArray(name)::add);
-        }
     }
 }

@@ -4,9 +4,12 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.LocalContainer;
 import io.gantry.worker.core.LocalTask;
+import io.gantry.worker.linux.ClockAccuracy;
 import java.math.BigDecimal;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,8 +19,10 @@ public final class TaskDocument {
     private final String cluster;
     private final String zone;
     private final ContainerDocument containers;
+    private final Function<AcsTask, HostFacts> host;
 
-    public TaskDocument(String cluster, String zone, ContainerDocument containers) {
+    public TaskDocument(String cluster, String zone, ContainerDocument containers, Function<AcsTask, HostFacts> host) {
+        this.host = host;
         this.cluster = cluster;
         this.zone = zone;
         this.containers = containers;
@@ -53,11 +58,36 @@ public final class TaskDocument {
             ArrayNode all = node.putArray("Containers");
             made.forEach(container -> all.add(containers.version4(task, container)));
         }
+        HostFacts facts = host.apply(spec);
+        if (!spec.onFargate() && facts.vpc() != null) {
+            node.put("VPCID", facts.vpc().id());
+        }
         if (spec.serviceName() != null && !spec.serviceName().isEmpty()) {
             node.put("ServiceName", spec.serviceName());
         }
+        if (spec.onFargate()) {
+            fargate(node, spec, facts);
+        }
         node.put("FaultInjectionEnabled", Boolean.TRUE.equals(spec.enableFaultInjection()));
         return node;
+    }
+
+    /** The clock's error is in milliseconds, and storage in MiB. */
+    private static void fargate(ObjectNode node, AcsTask spec, HostFacts facts) {
+        ClockAccuracy clock = facts.clock();
+        if (clock != null) {
+            node.putObject("ClockDrift")
+                    .put("ClockErrorBound", clock.maxErrorMicros() / 1_000.0)
+                    .put(
+                            "ReferenceTimestamp",
+                            clock.readAt().truncatedTo(ChronoUnit.SECONDS).toString())
+                    .put("ClockSynchronizationStatus", clock.isSynchronized() ? "SYNCHRONIZED" : "NOT_SYNCHRONIZED");
+        }
+        if (spec.ephemeralStorageMib() != null) {
+            node.putObject("EphemeralStorageMetrics")
+                    .put("Utilized", facts.storage().usedBytes() >> 20)
+                    .put("Reserved", spec.ephemeralStorageMib());
+        }
     }
 
     public ObjectNode version3(LocalTask task, Tags tags) {
@@ -81,7 +111,7 @@ public final class TaskDocument {
 
     private ObjectNode head(LocalTask task) {
         ObjectNode node = AcsJson.mapper().createObjectNode();
-        node.put("Cluster", task.spec().clusterOr(cluster));
+        node.put("Cluster", ContainerDocument.clusterOf(task.spec(), cluster));
         node.put("TaskARN", task.arn());
         node.put("Family", ContainerDocument.orEmpty(task.spec().family()));
         node.put("Revision", ContainerDocument.orEmpty(task.spec().version()));
