@@ -201,7 +201,7 @@ class WhyTest {
                         .put("service", "web")
                         .put("taskDefinition", "none:7")))
                 .isInstanceOf(OperatorRefused.class)
-                .hasMessageContaining("no active task definition");
+                .hasMessageContaining("TaskDefinition not found");
     }
 
     @Test

@@ -38,8 +38,8 @@ final class RebalancingRules {
     }
 
     private static Service checked(Service spec, AvailabilityZoneRebalancing wanted) {
-        String violation = violation(spec);
-        if (wanted == AvailabilityZoneRebalancing.ENABLED && violation != null) {
+        String violation = wanted == AvailabilityZoneRebalancing.ENABLED ? violation(spec) : null;
+        if (violation != null) {
             throw ApiErrors.invalid("Availability Zone Rebalancing does not support " + violation);
         }
         return spec.toBuilder().availabilityZoneRebalancing(wanted).build();

@@ -20,16 +20,11 @@ import io.gantry.control.services.ecs.api.common.Tokens;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.reconcile.Launches;
-import io.gantry.control.services.ecs.core.rollout.Controllers;
-import io.gantry.control.services.ecs.core.rollout.Revisions;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
-import io.gantry.control.services.ecs.core.state.ServiceVolumes;
-import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
@@ -49,7 +44,6 @@ import software.amazon.awssdk.services.ecs.model.ListServicesResponse;
 import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.ServiceField;
-import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
@@ -140,10 +134,9 @@ public final class Services {
     }
 
     public UpdateServiceResponse update(UpdateServiceRequest request) {
-        ServiceRules.check(request);
         ClusterState state = log.fresh();
         for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
-            ServiceCommand.UpdateService update = update(state, request);
+            ServiceCommand.UpdateService update = ServiceUpdates.command(state, request, context.ids());
             Reply reply = onlyScales(request) && !namesExecutionRole(state, update.service())
                     ? log.commitKeepingLaunchingPrincipal(update)
                     : log.commit(update);
@@ -175,70 +168,6 @@ public final class Services {
                 .anyMatch(row -> row != null && Roles.given(row.definition().executionRoleArn()) != null);
     }
 
-    private ServiceCommand.UpdateService update(ClusterState state, UpdateServiceRequest request) {
-        EcsArns names = EcsArns.of(state);
-        var refs = new Refs(names);
-        Cluster cluster = refs.cluster(state, request.cluster());
-        ServiceKey key = refs.service(cluster.name(), request.service());
-        Service service = active(state, key);
-        if (request.deploymentController() == null
-                ? service.codeDeploy()
-                : CodeDeployRules.isCodeDeploy(request.deploymentController())) {
-            return underCodeDeploy(state, service, request);
-        }
-        if (staysExternal(service, request)) {
-            return external(service, request);
-        }
-        TaskDefinitionKey running = running(service);
-        var before = service.external() ? ExternalRules.withEcsController(service.spec()) : service.spec();
-        DaemonRules.check(before, request);
-        TaskDefinitionKey wanted = request.taskDefinition() == null
-                ? running
-                : refs.activeDefinition(state, request.taskDefinition()).key();
-        TaskDefinitionRow row = state.taskDefinitions().get(wanted);
-        var capacity = ServiceCapacity.after(before, request, row);
-        var network = row == null
-                ? before.networkConfiguration()
-                : NetworkRules.update(
-                        state,
-                        before.networkConfiguration(),
-                        request.networkConfiguration(),
-                        row.definition(),
-                        capacity.choice());
-        var spec = RebalancingRules.change(
-                capacity.on(ServiceRules.spec(before, request, names.taskDefinition(wanted)).toBuilder()
-                        .networkConfiguration(network)
-                        .build()),
-                request.availabilityZoneRebalancing());
-        spec = ServiceConnectRules.configured(state, cluster, spec, request.serviceConnectConfiguration());
-        spec = LaunchVolumeRules.ofService(
-                state, spec, request.hasVolumeConfigurations() ? request.volumeConfigurations() : null, row);
-        DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
-        boolean deploys = service.external()
-                || !wanted.equals(running)
-                || Revisions.differ(service.spec(), spec)
-                || Boolean.TRUE.equals(request.forceNewDeployment());
-        // A service whose target group is gone can still be scaled in.
-        if (row != null && (deploys || request.deploymentConfiguration() != null)) {
-            validateEndpoints(state, spec, row.definition());
-        }
-        return new ServiceCommand.UpdateService(
-                key,
-                service.version(),
-                spec,
-                Objects.requireNonNullElse(request.desiredCount(), service.desiredCount()),
-                wanted,
-                deploys ? context.ids().deployment() : 0);
-    }
-
-    /** Validates that a definition has the ports which a service's balancers, registries and Service Connect need. */
-    public static void validateEndpoints(
-            ClusterState state, software.amazon.awssdk.services.ecs.model.Service spec, TaskDefinition definition) {
-        LoadBalancerRules.validate(state, spec, definition);
-        ServiceConnectRules.validate(spec, definition, state.level());
-        RegistryRules.validate(state, spec.serviceRegistries(), definition);
-    }
-
     static Service active(ClusterState state, ServiceKey key) {
         Service service = state.services().get(key);
         if (service == null) {
@@ -248,63 +177,6 @@ public final class Services {
             throw ApiErrors.of(new Refused(Cause.SERVICE_NOT_ACTIVE, "Service was not ACTIVE."));
         }
         return service;
-    }
-
-    /** The task definition of the primary deployment or task set. */
-    private static TaskDefinitionKey running(Service service) {
-        String wrong = Controllers.refusal(service, false);
-        Deployment present = service.external() ? service.primarySet() : service.primary();
-        if (wrong != null || present == null) {
-            throw ApiErrors.invalid(String.valueOf(wrong));
-        }
-        return present.taskDefinition();
-    }
-
-    /** Whether the service has the EXTERNAL controller after the update. */
-    private static boolean staysExternal(Service service, UpdateServiceRequest request) {
-        return request.deploymentController() == null
-                ? service.external()
-                : ExternalRules.isExternal(request.deploymentController());
-    }
-
-    private static ServiceCommand.UpdateService external(Service service, UpdateServiceRequest request) {
-        ExternalRules.check(service.spec(), service.external(), request);
-        var before = service.external() ? service.spec() : ExternalRules.withoutTaskSetMembers(service.spec());
-        return withTaskSets(service, before, request);
-    }
-
-    private static ServiceCommand.UpdateService underCodeDeploy(
-            ClusterState state, Service service, UpdateServiceRequest request) {
-        EcsArns names = EcsArns.of(state);
-        String definition = request.taskDefinition() == null
-                ? null
-                : names.taskDefinition(new Refs(names)
-                        .activeDefinition(state, request.taskDefinition())
-                        .key());
-        CodeDeployRules.validate(service.spec(), request, definition);
-        var update = withTaskSets(service, service.spec(), request);
-        CodeDeployRules.validate(update.spec(), state.level());
-        return update;
-    }
-
-    private static ServiceCommand.UpdateService withTaskSets(
-            Service service, software.amazon.awssdk.services.ecs.model.Service before, UpdateServiceRequest request) {
-        if (!request.volumeConfigurations().isEmpty()
-                || !ServiceVolumes.of(service.spec()).isEmpty()) {
-            throw ApiErrors.invalid("Volume configurations need the ECS deployment controller.");
-        }
-        var spec = RebalancingRules.change(
-                ServiceRules.spec(before, request, before.taskDefinition()), request.availabilityZoneRebalancing());
-        service.deployments().stream()
-                .flatMap(each -> Stream.ofNullable(each.set()))
-                .forEach(set -> TaskSetRules.check(set, spec.placementConstraints(), spec.placementStrategy()));
-        return new ServiceCommand.UpdateService(
-                service.key(),
-                service.version(),
-                spec,
-                Objects.requireNonNullElse(request.desiredCount(), service.desiredCount()),
-                null,
-                0);
     }
 
     public DeleteServiceResponse delete(DeleteServiceRequest request) {
