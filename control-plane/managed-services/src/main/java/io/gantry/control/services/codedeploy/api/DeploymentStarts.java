@@ -15,6 +15,7 @@ import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.codedeploy.core.DeployState.GroupRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow.Side;
+import io.gantry.control.services.codedeploy.core.TrafficRoutes;
 import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.service.TaskSets;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -120,8 +121,11 @@ record DeploymentStarts(HookTargets hooks) {
                         .formatted(event, hook));
             }
         });
-        Deployment primary =
-                GroupValidator.service(context.state(), group.service()).primarySet();
+        Deployment primary = TrafficRoutes.serving(
+                context.state(),
+                context.state().level(),
+                GroupValidator.service(context.state(), group.service()),
+                info);
         if (primary == null) {
             throw AwsErrors.of("InvalidECSServiceException", "The ECS service has no primary task set.");
         }

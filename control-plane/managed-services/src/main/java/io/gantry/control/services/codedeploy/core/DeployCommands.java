@@ -12,6 +12,7 @@ import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.codedeploy.core.DeploymentRow.Signal;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Service;
 import java.time.Instant;
@@ -77,8 +78,15 @@ public final class DeployCommands {
         }
         Service service = tx.get(EcsTables.SERVICES, start.plan().service());
         var primary = service == null ? null : service.primarySet();
-        if (primary == null || primary.number() != start.plan().original().taskSet()) {
+        var serving = service == null ? null : TrafficRoutes.serving(tx, tx.level(), service, start.info());
+        long original = start.plan().original().taskSet();
+        if (primary == null || serving == null || (primary.number() != original && serving.number() != original)) {
             return new Reply.Refused(Reply.Cause.STALE, "The primary task set has changed. Please try again.");
+        }
+        if (primary.number() != original
+                && tx.apply(new ServiceCommand.LeadTaskSet(start.plan().service(), original))
+                        instanceof Reply.Refused refused) {
+            return refused;
         }
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
         DeploymentInfo info = start.info().toBuilder()

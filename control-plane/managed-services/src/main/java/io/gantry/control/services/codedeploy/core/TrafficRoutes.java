@@ -1,19 +1,25 @@
 package io.gantry.control.services.codedeploy.core;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.ForwardActions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.codedeploy.model.DeploymentInfo;
 import software.amazon.awssdk.services.codedeploy.model.TargetGroupPairInfo;
 import software.amazon.awssdk.services.codedeploy.model.TrafficRoute;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
 /** Sets the weights of the listeners of a deployment, and of their rules. */
 public final class TrafficRoutes {
@@ -39,7 +45,11 @@ public final class TrafficRoutes {
     }
 
     static TargetGroupPairInfo pair(DeploymentRow row) {
-        return row.info().loadBalancerInfo().targetGroupPairInfoList().getFirst();
+        return pair(row.info());
+    }
+
+    private static TargetGroupPairInfo pair(DeploymentInfo info) {
+        return info.loadBalancerInfo().targetGroupPairInfoList().getFirst();
     }
 
     /**
@@ -69,5 +79,38 @@ public final class TrafficRoutes {
                 errors.add("Unable to shift traffic in %s: %s".formatted(arn, rejected.message()));
             }
         }
+    }
+
+    /**
+     * The task set that a new deployment starts from: the primary one, unless a stopped deployment has left at least
+     * half of the production traffic with another that runs. Null without a primary task set.
+     */
+    public static @Nullable Deployment serving(View view, int level, Service service, DeploymentInfo info) {
+        Deployment primary = service.primarySet();
+        if (primary == null || level < 4) {
+            return primary;
+        }
+        List<String> own = groupsOf(primary);
+        Map<String, Integer> weights = listeners(pair(info).prodTrafficRoute()).stream()
+                .flatMap(listener -> forwarding(view, listener, own).stream())
+                .<Map<String, Integer>>flatMap(arn -> Stream.ofNullable(ForwardActions.weights(view, arn)))
+                .findFirst()
+                .orElse(Map.of());
+        ToIntFunction<Deployment> weight = set -> groupsOf(set).stream()
+                .mapToInt(group -> weights.getOrDefault(group, 0))
+                .sum();
+        return service.deployments().stream()
+                .filter(each ->
+                        each.set() != null && each.running() > 0 && !each.set().draining())
+                .filter(each -> !groupsOf(each).equals(own))
+                .filter(each -> weight.applyAsInt(each) >= Math.max(1, weight.applyAsInt(primary)))
+                .findFirst()
+                .orElse(primary);
+    }
+
+    private static List<String> groupsOf(Deployment deployment) {
+        return Check.present(deployment.set(), deployment.id()).spec().loadBalancers().stream()
+                .map(LoadBalancer::targetGroupArn)
+                .toList();
     }
 }

@@ -248,4 +248,32 @@ class CodeDeployTrafficTest extends CodeDeployFixture {
         skip(60);
         assertThat(info(id).errorInformation().code()).isEqualTo(ErrorCode.HOOK_EXECUTION_FAILURE);
     }
+
+    @Test
+    void aDeploymentAfterAStoppedOneStartsFromTheTaskSetWithMostOfTheTraffic() {
+        updateGroup(r -> r.deploymentConfigName("CodeDeployDefault.ECSLinear10PercentEvery1Minutes"));
+        String id = start(APPSPEC);
+        assertThat(watch(380)).endsWith(70);
+        deploy.stopDeployment(r -> r.deploymentId(id));
+
+        register(c -> c.portMappings(p -> p.containerPort(80)));
+        updateGroup(r -> r.deploymentConfigName("CodeDeployDefault.ECSAllAtOnce"));
+        start(APPSPEC.replace("web:2", "web:3"));
+        assertThat(green(PRODUCTION)).isEqualTo(100);
+        assertThat(service().taskDefinition()).endsWith("web:2");
+        assertThat(watch(150)).containsExactly(100, 0);
+        assertOnlyRuns("web:3", BLUE);
+    }
+
+    @Test
+    void aDeploymentAfterAStoppedTerminationWaitKeepsTheNewRevision() {
+        String id = startWithWaits();
+        deploy.continueDeployment(r -> r.deploymentId(id));
+        assertThat(watch(70)).containsExactly(100);
+        assertRejected("DeploymentLimitExceeded", id, () -> start(APPSPEC));
+
+        deploy.stopDeployment(r -> r.deploymentId(id));
+        start(APPSPEC);
+        assertThat(watch(60)).containsExactly(100);
+    }
 }

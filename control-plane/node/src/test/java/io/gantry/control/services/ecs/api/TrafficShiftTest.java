@@ -34,8 +34,12 @@ class TrafficShiftTest extends BalancedFixture {
     }
 
     private void serveWith(Consumer<DeploymentConfiguration.Builder> strategy) {
+        serveWith(strategy, 200);
+    }
+
+    private void serveWith(Consumer<DeploymentConfiguration.Builder> strategy, int seconds) {
         serve(r -> r.loadBalancers(shifting(PRODUCTION)).deploymentConfiguration(strategy));
-        pass(200);
+        pass(seconds);
         assertThat(service().deployments().getFirst().rolloutStateAsString()).isEqualTo("COMPLETED");
     }
 
@@ -197,5 +201,45 @@ class TrafficShiftTest extends BalancedFixture {
         assertThat(weights(PRODUCTION)).containsExactly(0, 100);
         assertThat(watch(120)).containsExactly(List.of(0, 100), List.of(100, 0));
         assertThat(targets(HEALTHY)).hasSize(4).containsAll(baking);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CANARY, 60, 80", "CANARY, 200, 100", "LINEAR, 110, 80", "LINEAR, 200, 100"})
+    void aSupersededCanaryOrLinearDeploymentKeepsItsMajority(String strategy, int seconds, int share) {
+        serveWith(
+                d -> {
+                    d.strategy(strategy).bakeTimeInMinutes(2);
+                    if (strategy.equals("CANARY")) {
+                        d.canaryConfiguration(c -> c.canaryPercent(80.0).canaryBakeTimeInMinutes(2));
+                    } else {
+                        d.linearConfiguration(l -> l.stepPercent(40.0).stepBakeTimeInMinutes(1));
+                    }
+                },
+                600);
+        redeploy();
+        assertThat(watch(seconds)).endsWith(List.of(100 - share, share));
+
+        redeploy();
+        assertThat(weights(PRODUCTION)).containsExactly(0, 100);
+        assertThat(watch(400)).startsWith(List.of(0, 100)).endsWith(List.of(100, 0));
+    }
+
+    @Test
+    void aRollingDeploymentDuringTheBakeTimeLeavesProductionWithTheNewRevision() {
+        serveWith(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(2));
+        redeploy();
+        assertThat(watch(60)).endsWith(List.of(0, 100));
+
+        ecs.updateService(r -> r.cluster("demo")
+                .service("web")
+                .forceNewDeployment(true)
+                .deploymentConfiguration(d -> d.strategy("ROLLING")));
+        for (int second = 0; second < 200; second++) {
+            assertThat(weights(PRODUCTION)).containsExactly(0, 100);
+            assertThat(targets(HEALTHY)).anyMatch(target -> target.groupArn().equals(GREEN));
+            pass(1);
+            report(INITIAL, true);
+        }
+        assertThat(service().deployments()).hasSize(1);
     }
 }

@@ -64,7 +64,7 @@ final class StageEdits {
         Staging staging = row == null ? null : row.staging();
         Deployment serving = staging == null || edit.before.level() < 4
                 ? null
-                : service.deployment(staging.production() > 50 ? latest : staging.blue());
+                : service.deployment(staging.production() >= 50 ? latest : staging.blue());
         return serving != null && edit.services().serviceTasks(service).healthyOf(serving) > 0
                 ? serving.number()
                 : healthiest(service, others);
