@@ -75,7 +75,11 @@ public record AwsLogsOptions(
                         : matching(options, STREAM_PREFIX, "[^:*]{1,400}", "at most 400 characters without : and *"),
                 createGroup(options.getOrDefault(CREATE_GROUP, "")),
                 eventStart(options, maxPatternSize),
-                "non-blocking".equals(options.get(MODE)) ? maxBufferBytes(options) : null);
+                "non-blocking"
+                                .equals(options.getOrDefault(
+                                        MODE, options.containsKey(MAX_BUFFER_SIZE) ? "non-blocking" : ""))
+                        ? maxBufferBytes(options)
+                        : null);
     }
 
     /** The name of a container's log stream; without a prefix, ECS uses the container's id. */
@@ -106,10 +110,10 @@ public record AwsLogsOptions(
 
     private static long maxBufferBytes(Map<String, String> options) {
         String size = options.containsKey(MAX_BUFFER_SIZE)
-                ? matching(options, MAX_BUFFER_SIZE, "\\d{1,9}[bkmgBKMG]?", "a size such as '10m'")
+                ? matching(options, MAX_BUFFER_SIZE, "(?i)\\d{1,9} ?([kmg]i?)?b?", "a size such as '10m'")
                 : "10m";
-        int unit = "bkmg".indexOf(Character.toLowerCase(size.charAt(size.length() - 1)));
-        return unit < 0 ? Long.parseLong(size) : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
+        String unit = size.replaceAll("[\\d ]", "").toLowerCase(Locale.ROOT) + 'b';
+        return Long.parseLong(size.replaceAll("\\D", "")) << (10 * "bkmg".indexOf(unit.charAt(0)));
     }
 
     /** As in ECS, the datetime format takes precedence over the multiline pattern. */

@@ -37,6 +37,9 @@ final class AwsLogsOptionsTest {
                 .isEqualTo(26_214_400);
         assertThat(parse("mode", "non-blocking", "max-buffer-size", "100").maxBufferBytes())
                 .isEqualTo(100);
+        assertThat(parse("max-buffer-size", "4MiB").maxBufferBytes()).isEqualTo(4_194_304);
+        assertThat(parse("mode", "blocking", "max-buffer-size", "4m").maxBufferBytes())
+                .isNull();
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.ecs.model.Compatibility;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.PlatformUnknownException;
+import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.Task;
@@ -75,9 +76,7 @@ class FargateTest {
         refused("'privileged'", c -> c.privileged(true));
         refused("'stopTimeout'", c -> c.stopTimeout(121));
         refused("capabilities.add", c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN"))));
-        refused(
-                "tmpfs",
-                c -> c.linuxParameters(l -> l.tmpfs(t -> t.containerPath("/x").size(1))));
+        refused("sharedMemorySize", c -> c.linuxParameters(l -> l.sharedMemorySize(1)));
         refused(
                 "resourceRequirements",
                 c -> c.resourceRequirements(r -> r.type("GPU").value("1")));
@@ -171,5 +170,23 @@ class FargateTest {
         assertThat(changed.platformVersion()).isEqualTo("1.4.0");
         assertThat(changed.deployments().getFirst().id())
                 .isNotEqualTo(service.deployments().getFirst().id());
+    }
+
+    @Test
+    void aDefinitionMayAlsoBeMeantForManagedInstances() {
+        var request = RegisterTaskDefinitionRequest.builder()
+                .family("both")
+                .cpu("256")
+                .memory("512")
+                .containerDefinitions(ApiFixture.container("m").build());
+        assertThat(ecs.registerTaskDefinition(request.requiresCompatibilitiesWithStrings("FARGATE", "MANAGED_INSTANCES")
+                                .build())
+                        .taskDefinition()
+                        .requiresCompatibilitiesAsStrings())
+                .containsExactly("FARGATE", "MANAGED_INSTANCES");
+        assertThatThrownBy(
+                        () -> ecs.registerTaskDefinition(request.requiresCompatibilitiesWithStrings("MANAGED_INSTANCES")
+                                .build()))
+                .hasMessageContaining("MANAGED_INSTANCES");
     }
 }

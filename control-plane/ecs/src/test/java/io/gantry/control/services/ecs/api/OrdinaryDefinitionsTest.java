@@ -56,6 +56,8 @@ class OrdinaryDefinitionsTest {
     @ValueSource(
             strings = {
                 "'portMappings':[{'containerPort':80}],",
+                "'linuxParameters':{'tmpfs':[{'containerPath':'/tmp','size':64}]},",
+                "'logConfiguration':{'logDriver':'awslogs','options':{'awslogs-group':'f','awslogs-region':'eu-west-1','max-buffer-size':'25MB'}},",
                 "'portMappings':[{'name':'c-80-tcp','containerPort':80,'hostPort':80,'protocol':'tcp','appProtocol':'http'}],",
                 "'portMappings':[{'containerPort':53,'protocol':'tcp'},{'containerPort':53,'protocol':'udp'}],",
                 "'healthCheck':{'command':['CMD-SHELL','curl -f http://localhost/ || exit 1']},",

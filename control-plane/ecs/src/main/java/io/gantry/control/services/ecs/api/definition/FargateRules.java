@@ -192,9 +192,6 @@ public final class FargateRules {
         if (linux.sharedMemorySize() != null) {
             return "sharedMemorySize";
         }
-        if (!linux.tmpfs().isEmpty()) {
-            return "tmpfs";
-        }
         if (linux.maxSwap() != null || linux.swappiness() != null) {
             return "maxSwap";
         }

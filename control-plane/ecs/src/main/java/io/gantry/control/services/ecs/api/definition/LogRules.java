@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ecs.model.LogConfiguration;
  * @see <a href="https://docs.docker.com/engine/logging/configure/">Docker's logging drivers</a>
  */
 final class LogRules {
-    private static final Pattern BUFFER_SIZE = Pattern.compile("[0-9]+[bkmgBKMG]?");
+    private static final Pattern BUFFER_SIZE = Pattern.compile("(?i)[0-9]+ ?([kmg]i?)?b?");
 
     private static final Set<String> ALL =
             Set.of("mode", "max-buffer-size", "tag", "labels", "labels-regex", "env", "env-regex");
@@ -133,7 +133,9 @@ final class LogRules {
             throw ApiErrors.client(
                     "Log driver " + driver + " option 'max-buffer-size' must be a size such as '10m': '" + size + "'.");
         }
-        if (size != null && !mode.equals("non-blocking")) {
+        // ECS's default mode is non-blocking. Gantry's own driver takes the size as asking for that.
+        boolean implied = driver.equals(AwsLogsOptions.DRIVER) && !options.containsKey("mode");
+        if (size != null && !mode.equals("non-blocking") && !implied) {
             throw ApiErrors.client(
                     "Log driver " + driver + " option 'max-buffer-size' needs 'mode' to be 'non-blocking'.");
         }

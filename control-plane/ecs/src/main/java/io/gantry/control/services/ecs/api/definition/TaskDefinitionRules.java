@@ -124,8 +124,11 @@ public final class TaskDefinitionRules {
 
     private void supportedValues() {
         only("networkMode", request.networkModeAsString(), Set.of("bridge", "host", "awsvpc", "none"));
-        for (String type : request.requiresCompatibilitiesAsStrings()) {
-            only("requiresCompatibilities", type, Set.of("EC2", "FARGATE", "EXTERNAL"));
+        List<String> types = request.requiresCompatibilitiesAsStrings();
+        Set<String> served = Set.of("EC2", "FARGATE", "EXTERNAL");
+        // A definition for managed instances may also be meant for another launch type.
+        if (types.stream().noneMatch(served::contains)) {
+            types.forEach(type -> only("requiresCompatibilities", type, served));
         }
         RuntimePlatform platform = request.runtimePlatform();
         if (platform != null) {
