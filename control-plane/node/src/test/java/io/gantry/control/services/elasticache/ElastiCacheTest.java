@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
+import software.amazon.awssdk.services.elasticache.model.CacheCluster;
 import software.amazon.awssdk.services.elasticache.model.CreateReplicationGroupRequest;
 import software.amazon.awssdk.services.elasticache.model.ReplicationGroup;
 
@@ -270,5 +271,18 @@ final class ElastiCacheTest {
         round(60, "empty=true");
         assertThat(group().status()).isEqualTo("create-failed");
         assertThat(server().server().roles().primary()).isEqualTo(1);
+    }
+
+    @Test
+    void returnsTheMaintenanceWindowInLowerCase() {
+        addWorkers(1);
+        assertThat(caches.createCacheCluster(r -> r.cacheClusterId("c")
+                                .engine("Redis")
+                                .cacheNodeType("cache.t3.micro")
+                                .numCacheNodes(1)
+                                .preferredMaintenanceWindow("Sun:05:00-Sun:09:00"))
+                        .cacheCluster())
+                .extracting(CacheCluster::engine, CacheCluster::preferredMaintenanceWindow)
+                .containsExactly("redis", "sun:05:00-sun:09:00");
     }
 }

@@ -78,6 +78,13 @@ final class RdsTest {
     }
 
     @Test
+    void returnsTheEngineAndTheMaintenanceWindowInLowerCase() {
+        DBInstance created = create(r -> r.engine("Postgres").preferredMaintenanceWindow("Mon:00:00-Mon:03:00"));
+        assertThat(created.engine()).isEqualTo("postgres");
+        assertThat(created.preferredMaintenanceWindow()).isEqualTo("mon:00:00-mon:03:00");
+    }
+
+    @Test
     void protectsTheData() {
         create(r -> r.deletionProtection(true));
         assertThatThrownBy(() ->

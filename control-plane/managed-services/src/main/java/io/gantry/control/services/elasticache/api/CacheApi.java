@@ -257,6 +257,7 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain, ReplicaApi repl
         var next = ModelCopy.into(old.settings().toBuilder(), request)
                 .authToken(null)
                 .tags(List.of());
+        ServerRequests.maintenanceWindow(request).forEach(next::preferredMaintenanceWindow);
         RequestMembers.texts(request, "PreferredAvailabilityZone", "PreferredAvailabilityZones")
                 .forEach(next::preferredCacheClusterAZs);
         var logs = new TreeMap<String, LogDeliveryConfigurationRequest>();

@@ -24,6 +24,7 @@ import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 
 /** Validates and completes what requests say about a server. */
 public final class ServerRequests {
@@ -63,6 +65,12 @@ public final class ServerRequests {
         return random.ints(length, 0, LETTERS.length())
                 .mapToObj(at -> LETTERS.substring(at, at + 1))
                 .collect(Collectors.joining());
+    }
+
+    /** AWS returns a maintenance window in lower case, and Terraform expects that. */
+    public static Stream<String> maintenanceWindow(SdkPojo request) {
+        return RequestMembers.texts(request, "PreferredMaintenanceWindow").stream()
+                .map(each -> each.toLowerCase(Locale.ROOT));
     }
 
     public static String newPassword() {

@@ -94,6 +94,7 @@ final class DatabaseSettings {
         COMBINATION.unless(
                 engine.isEmpty() || engine.equalsIgnoreCase(before.engine()),
                 "The Engine must be " + before.engine() + '.');
+        ServerRequests.maintenanceWindow(request).forEach(next::preferredMaintenanceWindow);
         RequestMembers.texts(request, "DatabaseName").forEach(next::dbName);
         RequestMembers.texts(request, "DBClusterParameterGroupName").forEach(next::dbParameterGroupName);
         if (RequestMembers.valueOf(request, "DBPortNumber") instanceof Integer port) {
