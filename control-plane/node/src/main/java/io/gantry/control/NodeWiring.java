@@ -42,6 +42,7 @@ import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.startup.GroupDiscovery;
 import io.gantry.control.startup.LiveStoreAddresses;
 import io.gantry.control.startup.NodeStorage;
+import io.gantry.control.startup.PublicEndpointProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -128,6 +129,10 @@ final class NodeWiring {
                 clock,
                 random);
         logic = NodeLogic.start(context, raft.clock(), raft::commonLevel, choices());
+        if (!config.publicUrl().equals(config.self().url())) {
+            var _ = closer.on(
+                    new PublicEndpointProbe(config.publicUrl(), logic.ecs().sessions()::publish));
+        }
         metrics.state(() -> ClusterState.of(raft.state()));
         metrics.gauges(NodeGauges.of(raft, logic.ecs().sessions(), live, context.storage()));
     }

@@ -11,6 +11,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ecs.agent.payload.Payloads;
+import io.gantry.control.services.ecs.agent.payload.PublicS3Endpoint;
 import io.gantry.control.services.ecs.agent.payload.RoleValidator;
 import io.gantry.control.services.ecs.auth.VolumeRights;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,8 @@ record SessionContext(
         LargeTransfers transfers,
         Map<InstallationIdentity, Payloads> payloads,
         CommandLog rootCommands,
-        List<VolumeWork> volumeWork) {
+        List<VolumeWork> volumeWork,
+        AtomicReference<@Nullable PublicS3Endpoint> publicEndpoint) {
 
     SessionContext(
             Replica replica,
@@ -64,7 +67,8 @@ record SessionContext(
                 new LargeTransfers(replica, clock, timers),
                 new HashMap<>(),
                 commands,
-                new CopyOnWriteArrayList<>());
+                new CopyOnWriteArrayList<>(),
+                new AtomicReference<>());
     }
 
     SessionContext in(AccountRegion namespace) {
@@ -84,7 +88,8 @@ record SessionContext(
                         transfers,
                         payloads,
                         rootCommands,
-                        volumeWork);
+                        volumeWork,
+                        publicEndpoint);
     }
 
     /** The sessions' account and region in a root state. */

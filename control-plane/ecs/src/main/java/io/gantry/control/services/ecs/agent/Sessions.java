@@ -14,6 +14,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.live.LiveStore.Heartbeat;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ecs.agent.payload.PublicS3Endpoint;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.time.Duration;
@@ -89,6 +90,11 @@ public final class Sessions implements Replica.Listener {
     /** Adds a service that assigns volumes or jobs to workers; call before agents connect. */
     public void assign(VolumeWork work) {
         context.volumeWork().add(work);
+    }
+
+    /** Gives the tasks that start from now on an S3 endpoint whose presigned URLs work outside tasks. Thread-safe. */
+    public void publish(PublicS3Endpoint endpoint) {
+        context.publicEndpoint().set(endpoint);
     }
 
     /** Adds a service that needs images for which an account and region may have no task definition. */

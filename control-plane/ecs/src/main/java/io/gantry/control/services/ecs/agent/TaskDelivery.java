@@ -141,7 +141,11 @@ final class TaskDelivery {
             return payloads.stop(task);
         }
         try {
-            AcsTask run = efs.resolve(context.root().state(), state, task, payloads.run(state, task));
+            AcsTask run = efs.resolve(
+                    context.root().state(),
+                    state,
+                    task,
+                    payloads.run(state, task, context.publicEndpoint().get()));
             return withCredentials(state, task, run);
         } catch (MountDeniedException denied) {
             failToStart(states, task, String.valueOf(denied.getMessage()));

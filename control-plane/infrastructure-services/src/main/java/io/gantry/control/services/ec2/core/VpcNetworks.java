@@ -1,10 +1,12 @@
 package io.gantry.control.services.ec2.core;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.View;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,5 +166,29 @@ public final class VpcNetworks {
                 rule.toPort(),
                 rule.cidrIpv4() == null ? rule.cidrIpv6() : rule.cidrIpv4(),
                 group);
+    }
+
+    /** Whether the routes and security groups of a task's interface let it connect to a port outside its VPC. */
+    public static boolean canConnect(View stored, String interfaceId, InetSocketAddress target) {
+        View view = DefaultVpc.include(stored);
+        Resource<TaskInterface> row = Ec2State.INTERFACES.find(view, interfaceId);
+        Resource<VpcConfig> vpc =
+                row == null ? null : Ec2State.VPCS.find(view, row.model().vpcId());
+        if (row == null || vpc == null) {
+            return false;
+        }
+        TaskInterface eni = row.model();
+        IpRange address = IpRange.of(target.getAddress());
+        int port = target.getPort();
+        return interfaceOf(eni, Routing.exitOf(view, eni.vpcId(), eni.subnetId()))
+                        .egress()
+                && vpc.model().cidrs().stream()
+                        .noneMatch(cidr -> IpRange.parse(cidr).contains(address))
+                && eni.groups().stream()
+                        .flatMap(id -> rules(view, id, true).stream())
+                        .filter(rule -> rule.cidr() != null
+                                && IpRange.parse(rule.cidr()).contains(address))
+                        .anyMatch(rule -> rule.protocol() == -1
+                                || (rule.protocol() == 6 && rule.fromPort() <= port && port <= rule.toPort()));
     }
 }

@@ -48,6 +48,8 @@ abstract class AgentFixture {
                         "ecs.capability.secrets.asm.environment-variables",
                         "com.amazonaws.ecs.capability.logging-driver.awslogs",
                         "gantry.capability.awslogs",
+                        "com.amazonaws.ecs.capability.ecr-auth",
+                        "ecs.capability.execution-role-ecr-pull",
                         "ecs.capability.execution-role-awslogs",
                         AcsMessage.GantryLeaseMessage.CAPABILITY)
                 .map(name -> Attribute.builder().name(name).build())

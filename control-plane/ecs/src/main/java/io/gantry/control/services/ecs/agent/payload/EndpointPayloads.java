@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decides for which services a task's SDKs call the installation. */
 final class EndpointPayloads {
@@ -21,7 +22,11 @@ final class EndpointPayloads {
 
     /** Empty for a task without a role, or on an agent without a relay. */
     static List<AcsTask.Attachment> of(
-            ClusterState state, InstallationIdentity realm, Task task, TaskDefinitionRow row) {
+            ClusterState state,
+            InstallationIdentity realm,
+            Task task,
+            TaskDefinitionRow row,
+            @Nullable PublicS3Endpoint outside) {
         Worker worker = state.workers().get(task.worker());
         boolean function = task.cluster().equals(ManagedTasks.CLUSTER)
                 && task.containers().getFirst().name().equals(ManagedTasks.FUNCTION);
@@ -38,7 +43,9 @@ final class EndpointPayloads {
         boolean all = chosen.isEmpty()
                 ? function || Boolean.TRUE.equals(state.policy().awsEndpoints())
                 : chosen.contains("all");
-        String s3 = GantryTag.S3_ENDPOINT.in(tags, cluster);
+        String tagged = GantryTag.S3_ENDPOINT.in(tags, cluster);
+        // A presigned URL has the host of the endpoint.
+        String s3 = tagged == null && outside != null && outside.isReachableBy(state, task) ? outside.url() : tagged;
         var services = GantryTag.SDK_SERVICES.stream()
                 .filter(name -> all || chosen.contains(name))
                 .map(name -> new AcsTask.AttachmentProperty(name, name.equals("s3") ? s3 : null))

@@ -71,12 +71,13 @@ public final class Payloads {
 
     /** The payload that starts a task, without credentials. */
     public static AcsTask order(ClusterState state, Task task) {
-        return new Payloads(Check.present(state.realm(), "realm")).run(state, task);
+        return new Payloads(Check.present(state.realm(), "realm")).run(state, task, null);
     }
 
-    public AcsTask run(ClusterState state, Task task) {
+    /** Without {@code outside}, the S3 clients of the task use its worker's relay. */
+    public AcsTask run(ClusterState state, Task task, @Nullable PublicS3Endpoint outside) {
         TaskDefinitionRow row = definition(state, task);
-        return run(task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row));
+        return run(task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row, outside));
     }
 
     public static TaskDefinitionRow definition(ClusterState state, Task task) {
