@@ -307,7 +307,7 @@ public final class ApiResource<M> {
                         .withResourceTags(tagsInPolicies ? row.tags() : Map.of())
                         .with(conditions.apply(scope, row))
                         .withRequiredPolicy(requiredPolicy.apply(row.model()));
-        own = arnKey == null ? own : own.with(arnKey, own.resource());
+        own = (arnKey == null ? own : own.with(arnKey, own.resource())).resolvedFrom(nameOrArn);
         return inheritedTags == null ? own : own.withResourceTags(inheritedTags.apply(scope, name));
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.aws.policy;
 
+import io.gantry.common.model.Arn;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param resource an ARN, or {@code *} for an action that has no resource
  * @param context the values of condition keys; keys are stored in lower case
  * @param requiredPolicy a policy of the resource without whose Allow no other policy suffices
+ * @param foreignArn the ARN of an account outside the installation by which the request named the resource
  */
 public record Permission(
         String action,
         String resource,
         Map<String, List<String>> context,
-        @Nullable PolicyDocument requiredPolicy) {
+        @Nullable PolicyDocument requiredPolicy,
+        @Nullable String foreignArn) {
     public static final String ANY_RESOURCE = "*";
 
     public Permission {
@@ -31,11 +34,29 @@ public record Permission(
     }
 
     public Permission(String action, String resource, Map<String, List<String>> context) {
-        this(action, resource, context, null);
+        this(action, resource, context, null, null);
     }
 
     public Permission withRequiredPolicy(@Nullable PolicyDocument policy) {
-        return policy == null ? this : new Permission(action, resource, context, policy);
+        return policy == null ? this : new Permission(action, resource, context, policy, foreignArn);
+    }
+
+    /** Notes the name or ARN that resolved to the resource, if that is an ARN of another account. */
+    public Permission resolvedFrom(String given) {
+        Arn own = Arn.parse(resource);
+        Arn named = Arn.parse(given);
+        return own == null
+                        || named == null
+                        || named.account().isEmpty()
+                        || named.account().equals(own.account())
+                ? this
+                : new Permission(action, resource, context, requiredPolicy, given);
+    }
+
+    /** The same action and condition keys on a part of the resource, such as {@code /index/NAME}. */
+    public Permission onPart(String suffix) {
+        return new Permission(
+                action, resource + suffix, context, null, foreignArn == null ? null : foreignArn + suffix);
     }
 
     public static Permission of(String action, String resource) {
@@ -51,7 +72,7 @@ public record Permission(
     public Permission with(Map<String, List<String>> keys) {
         var merged = new HashMap<>(context);
         keys.forEach((key, values) -> merged.put(lower(key), values));
-        return new Permission(action, resource, merged, requiredPolicy);
+        return new Permission(action, resource, merged, requiredPolicy, foreignArn);
     }
 
     /** Adds the resource's tags as {@code aws:ResourceTag/KEY} and under the action's service. */

@@ -1,5 +1,6 @@
 package io.gantry.control.aws.policy;
 
+import io.gantry.common.model.Arn;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -67,12 +68,30 @@ public final class Statement {
     /** Whether its actions, resources and conditions match; the principal is tested separately. */
     boolean covers(String lowerCaseAction, Permission request) {
         return actions.matches(action -> action.matches(lowerCaseAction, request))
-                && (resources == null
-                        || resources.matches(resource -> resource.matchesArn(request.resource(), request)))
+                && (resources == null || resources.matches(resource -> names(resource, request)))
                 && conditions.stream()
                         .allMatch(condition -> isOnItems(lowerCaseAction, condition)
                                 ? !allows
                                 : (!allows && condition.isUnknown(request)) || condition.holds(request));
+    }
+
+    /**
+     * A foreign ARN matches if the policy has exactly that ARN, or matches the resource's own ARN in that account.
+     * Wildcards never see the foreign ARN itself, because the caller chooses its suffix if it is a secret's.
+     */
+    private static boolean names(Template pattern, Permission request) {
+        if (pattern.matchesArn(request.resource(), request)) {
+            return true;
+        }
+        String given = request.foreignArn();
+        Arn foreign = given == null ? null : Arn.parse(given);
+        Arn own = foreign == null ? null : Arn.parse(request.resource());
+        if (given == null || foreign == null || own == null) {
+            return false;
+        }
+        var moved = new Arn(own.service(), own.region(), foreign.account(), own.resource());
+        return pattern.matchesArn(moved.toString(), request)
+                || (!given.contains("*") && !given.contains("?") && given.equals(pattern.text(request)));
     }
 
     /** A key that it tests, and whose value Gantry does not know for a request; null if there is none. */

@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.api;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class EcsPermissions {
 
     /** The actions of other services, on the roles and volumes of a request and its definition. */
     static List<Permission> dependent(Scope scope, SdkPojo request) {
-        var all = new ArrayList<>(passRoles(scope, request));
+        var all = new ArrayList<>(passRoles(request));
         all.addAll(VolumePermissions.of(scope, request));
         all.addAll(passRolesOf(scope, definitionType(request), definitionIn(request)));
         return all;
@@ -67,17 +66,16 @@ public final class EcsPermissions {
 
     private static List<Permission> passRolesOf(Scope scope, EcsResource type, String name) {
         EcsResource.Revision row = name.isEmpty() ? null : type.revision(scope, name);
-        return row == null ? List.of() : passRoles(scope, row.model());
+        return row == null ? List.of() : passRoles(row.model());
     }
 
-    private static List<Permission> passRoles(Scope scope, SdkPojo structure) {
+    private static List<Permission> passRoles(SdkPojo structure) {
         Set<String> ofTasks = new HashSet<>(RequestMembers.texts(structure, "taskRoleArn", "executionRoleArn"));
         if (RequestMembers.valueOf(structure, "overrides") instanceof SdkPojo overrides) {
             ofTasks.addAll(RequestMembers.roles(overrides));
         }
         return RequestMembers.roles(structure).stream()
-                .map(role -> Permission.of(
-                                "iam:PassRole", IamState.roleArn(scope.region().account(), role))
+                .map(role -> Permission.of("iam:PassRole", role)
                         .with(
                                 "iam:PassedToService",
                                 ofTasks.contains(role) ? "ecs-tasks.amazonaws.com" : "ecs.amazonaws.com"))

@@ -1,10 +1,12 @@
 package io.gantry.control.services.iam.auth;
 
+import io.gantry.common.model.Arn;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
 import io.gantry.common.wire.RoleSession;
 import io.gantry.common.wire.SigV4;
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
@@ -64,13 +66,18 @@ public final class IamPrincipals implements PrincipalSource {
             return List.of(permission);
         }
         String arn = IamState.roleArn(account, permission.resource());
-        var named = new Permission(permission.action(), arn, permission.context());
+        Arn given = Arn.parse(permission.resource());
+        String foreign = given != null && ForeignAccounts.isForeign(root, account, given.account())
+                ? permission.resource()
+                : arn;
+        var named = new Permission(permission.action(), arn, permission.context()).resolvedFrom(foreign);
         Resource<IamRole> role = IamState.ROLES.find(IamState.of(root, account), IamState.idOf(arn));
         if (role == null) {
             return List.of(named);
         }
         Permission existing = new Permission(permission.action(), role.model().arn(account), permission.context())
-                .withResourceTags(role.tags());
+                .withResourceTags(role.tags())
+                .resolvedFrom(foreign);
         // The role can be created again, under the path that was named.
         return existing.resource().equals(arn) ? List.of(existing) : List.of(existing, named);
     }

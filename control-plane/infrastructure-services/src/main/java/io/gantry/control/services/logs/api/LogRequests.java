@@ -53,7 +53,7 @@ final class LogRequests {
     static List<Permission> onContents(Scope scope, SdkPojo request) {
         Permission group = GROUP.permission(scope, RequestMembers.text(request, "logGroupName", "logGroupIdentifier"));
         String stream = ":log-stream:" + RequestMembers.text(request, "logStreamName");
-        return List.of(new Permission(group.action(), group.resource() + stream, group.context()));
+        return List.of(group.onPart(stream));
     }
 
     static LogStream stream(View view, String group, String name) {

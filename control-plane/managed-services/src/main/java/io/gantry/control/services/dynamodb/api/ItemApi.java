@@ -114,9 +114,7 @@ public record ItemApi(TableEngine engine, Semaphore replyMib) {
                 "dynamodb:" + member, List.of(Objects.toString(RequestMembers.valueOf(request, member), standard))));
         return names.stream()
                 .map(name -> TABLE.permission(scope, name).with(keys))
-                .map(table -> index.isEmpty()
-                        ? table
-                        : new Permission(table.action(), table.resource() + "/index/" + index, table.context()))
+                .map(table -> index.isEmpty() ? table : table.onPart("/index/" + index))
                 .toList();
     }
 

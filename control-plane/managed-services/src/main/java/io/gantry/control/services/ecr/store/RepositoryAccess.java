@@ -79,8 +79,9 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
         }
         String text = row == null ? null : row.model().policy();
         PolicyDocument policy = text == null ? NO_POLICY : parsePolicy(text);
-        Permission needed =
-                Permission.of("ecr:" + action, id.arn()).withResourceTags(row == null ? Map.of() : row.tags());
+        Permission needed = Permission.of("ecr:" + action, id.arn())
+                .resolvedFrom(TaskImages.arnNamedBy(root, identity.role(), id))
+                .withResourceTags(row == null ? Map.of() : row.tags());
         authorizer.require(caller, principal.withResourcePolicy(policy, sameAccount), List.of(needed));
     }
 }

@@ -1,8 +1,10 @@
 package io.gantry.control.services.ecr.store;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.Arn;
 import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
+import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.aws.ForeignAccounts;
@@ -185,5 +187,25 @@ public final class TaskImages {
             }
         }
         return roles;
+    }
+
+    /** The ARN by which the task of a role's session names a repository, which may be in a foreign account. */
+    static String arnNamedBy(State root, @Nullable AssumedRole role, RepositoryId repository) {
+        Arn arn = role == null ? null : Arn.parse(role.taskArn());
+        if (role == null || arn == null) {
+            return repository.arn();
+        }
+        var region = new AccountRegion(arn.region(), arn.account());
+        ClusterState state = ClusterState.of(root.in(region));
+        Task task = state.tasks().get(TaskId.parse(role.sessionName()));
+        TaskDefinitionRow row = task == null ? null : state.taskDefinitions().get(task.taskDefinition());
+        return Stream.ofNullable(row)
+                .flatMap(each -> each.definition().containerDefinitions().stream())
+                .filter(each -> repository.equals(locate(root, region, each.image())))
+                .flatMap(each -> Stream.ofNullable(EcrImage.parse(each.image())))
+                .map(image -> new Arn("ecr", image.region(), image.registryId(), "repository/" + repository.name())
+                        .toString())
+                .findFirst()
+                .orElse(repository.arn());
     }
 }

@@ -305,6 +305,25 @@ class ExecutionRightsTest extends AgentFixture {
                 key -> assertThat(resolve(key).path("password").asString("")).matches(EcrImage::isGantryPassword));
     }
 
+    @ParameterizedTest
+    @CsvSource({"444455556666, true", "777788889999, false"})
+    void aPolicyMatchesTheRepositoryOfAForeignImage(String account, boolean matches) {
+        node.client(EcrClient.builder()).createRepository(r -> r.repositoryName("app"));
+        String role = iam.role(
+                "pull",
+                Iam.trust("Service", "ecs-tasks.amazonaws.com"),
+                allow("ecr:GetAuthorizationToken", "*"),
+                allow("ecr:*", "arn:aws:ecr:eu-west-1:%s:repository/app".formatted(account)));
+        root.registerTaskDefinition(r -> r.family("moved")
+                .executionRoleArn(role)
+                .containerDefinitions(c -> c.name("main")
+                        .image("444455556666.dkr.ecr.eu-west-1.amazonaws.com/app:1")
+                        .memory(16)));
+        root.runTask(r -> r.taskDefinition("moved"));
+        assertThat(resolve(keys(latest().executionRoleCredentials())).has("password"))
+                .isEqualTo(matches);
+    }
+
     private JsonNode resolve(AwsCredentials key) {
         URI uri = URI.create("http://localhost/v2/_resolve?image=" + URLEncoder.encode(IMAGE, StandardCharsets.UTF_8));
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);

@@ -11,9 +11,12 @@ import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.TestNode;
 import io.gantry.control.services.sts.Iam;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 /** Uses the keys that an agent receives for a task. */
@@ -139,5 +142,50 @@ class TaskPrincipalsTest extends AgentFixture {
 
         assertThatThrownBy(ecs(keys(task.roleCredentials()))::listClusters).hasMessageContaining("not authorized");
         assertThatThrownBy(() -> read(task, "any")).hasMessageContaining("user/ann is not authorized");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "444455556666:secret:db-AbCdEf, 444455556666:secret:db-AbCdEf, true",
+        "444455556666:secret:db-??????, 444455556666:secret:db-AbCdEf, true",
+        "444455556666:secret:db-*,      444455556666:secret:db,        true",
+        "123456789012:secret:db-*,      444455556666:secret:db-AbCdEf, true",
+        "444455556666:secret:api-*,     444455556666:secret:db-AbCdEf, false",
+        "777788889999:secret:db-AbCdEf, 444455556666:secret:db-AbCdEf, false",
+        "*:secret:*-public,             444455556666:secret:db-public, false",
+        "444455556666:secret:db-reade*, 444455556666:secret:db-reade*, false"
+    })
+    void aPolicyMatchesTheSecretThatItsForeignArnResolvesTo(String allowed, String read, boolean matches) {
+        String prefix = "arn:aws:secretsmanager:us-east-1:";
+        node.client(SecretsManagerClient.builder())
+                .createSecret(r -> r.name("db").secretString("value"));
+        define(null, iam.role("pull", TASKS, allow("secretsmanager:GetSecretValue", prefix + allowed)));
+        var secrets = node.client(
+                SecretsManagerClient.builder(), REGION, keys(run(root).executionRoleCredentials()));
+        if (matches) {
+            assertThat(secrets.getSecretValue(r -> r.secretId(prefix + read)).secretString())
+                    .isEqualTo("value");
+        } else {
+            assertThatThrownBy(() -> secrets.getSecretValue(r -> r.secretId(prefix + read)))
+                    .hasMessageContaining("not authorized");
+        }
+    }
+
+    @Test
+    void policiesMatchTheForeignArnsOfParametersAndRoles() {
+        String parameter = "arn:aws:ssm:us-east-1:444455556666:parameter/";
+        String role = "arn:aws:iam::444455556666:role/pull";
+        iam.role(
+                "pull",
+                TASKS,
+                allow("ssm:GetParameters", parameter + "app/*"),
+                allow("ssm:GetParameters", parameter + "app/root").replace("Allow", "Deny"));
+        define(null, role);
+        ecs(iam.user("ann", allow("ecs:RunTask", "*"), allow("iam:PassRole", role)))
+                .runTask(r -> r.taskDefinition("app"));
+        AcsTask task = latest();
+        read(task, parameter + "app/key");
+        assertThatThrownBy(() -> read(task, parameter + "other")).hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> read(task, parameter + "app/root")).hasMessageContaining("explicit deny");
     }
 }
