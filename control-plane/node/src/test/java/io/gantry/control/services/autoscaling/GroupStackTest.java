@@ -1,10 +1,13 @@
 package io.gantry.control.services.autoscaling;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.gantry.control.services.cloudformation.types.TestStack;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -136,5 +139,37 @@ class GroupStackTest {
         assertThat(groups.ec2.describeLaunchTemplates().launchTemplates())
                 .extracting(each -> each.launchTemplateName())
                 .containsExactly("hosts");
+    }
+
+    @Test
+    void groupsAndConfigurationsTakeTheirSettingsFromAnInstance() {
+        String userData = Base64.getEncoder()
+                .encodeToString("echo ECS_CLUSTER=blue >> /etc/ecs/ecs.config".getBytes(StandardCharsets.UTF_8));
+        stack.deploy("""
+            Model: {Type: AWS::EC2::Instance, Properties: {ImageId: ami-0123456789abcdef0, InstanceType: t3.nano, UserData: %s}}
+            Group: {Type: AWS::AutoScaling::AutoScalingGroup, Properties: {InstanceId: !Ref Model, MinSize: 1, MaxSize: 1}}
+            Copy: {Type: AWS::AutoScaling::LaunchConfiguration, Properties: {InstanceId: !Ref Model, ImageId: ami-0123456789abcdef0, InstanceType: t3.small}}
+            """.formatted(userData));
+        assertThat(instanceTypes()).containsExactly("t3.nano");
+        assertThat(groups.group().vpcZoneIdentifier()).startsWith("subnet-");
+        assertThat(groups.scaling.describeLaunchConfigurations().launchConfigurations())
+                .extracting(each -> each.launchConfigurationName(), each -> each.userData())
+                .containsExactly(tuple(stack.id("Group"), userData));
+        var copy = groups.ec2
+                .describeLaunchTemplateVersions(r -> r.launchTemplateName(stack.id("Copy")))
+                .launchTemplateVersions()
+                .getFirst()
+                .launchTemplateData();
+        assertThat(copy.instanceTypeAsString()).isEqualTo("t3.small");
+        assertThat(copy.userData()).isEqualTo(userData);
+
+        assertThatThrownBy(() -> groups.scaling.createAutoScalingGroup(r -> r.autoScalingGroupName("wrong")
+                        .instanceId(stack.id("Model"))
+                        .minSize(2)
+                        .maxSize(1)))
+                .hasMessageContaining("MinSize");
+        deleteAll();
+        assertThat(groups.scaling.describeLaunchConfigurations().launchConfigurations())
+                .isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.GroupMetrics;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.core.LaunchTemplateRows;
@@ -19,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
+import software.amazon.awssdk.services.autoscaling.model.CreateLaunchConfigurationRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeletionProtection;
 import software.amazon.awssdk.services.autoscaling.model.DisableMetricsCollectionRequest;
@@ -68,7 +71,7 @@ public final class GroupWrites {
                 .on(GROUP);
         configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create))
                 .creates(GROUP)
-                .rejects("InstanceId", "LoadBalancerNames", "TrafficSources")
+                .rejects("LoadBalancerNames", "TrafficSources")
                 .withoutEffect("Operator");
         configures(service.writeVoid(UpdateAutoScalingGroupRequest.class, GroupWrites::update))
                 .on(GROUP);
@@ -129,7 +132,42 @@ public final class GroupWrites {
         });
     }
 
+    /** As in AWS, a group from an instance gets a launch configuration of its own name, and by default its subnet. */
     private static void create(RequestContext context, CreateAutoScalingGroupRequest request) {
+        if (request.instanceId() == null) {
+            store(context, request);
+            return;
+        }
+        INVALID.unless(
+                request.launchConfigurationName() == null
+                        && request.launchTemplate() == null
+                        && request.mixedInstancesPolicy() == null,
+                "Specify either InstanceId, LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
+        String name = request.autoScalingGroupName();
+        var group = request.toBuilder().launchConfigurationName(name);
+        if (request.availabilityZones().isEmpty() && request.vpcZoneIdentifier() == null) {
+            group.vpcZoneIdentifier(LaunchConfigurations.instance(context, request.instanceId())
+                    .instance()
+                    .subnetId());
+        }
+        LaunchConfigurations.create(
+                context.part("configuration"),
+                CreateLaunchConfigurationRequest.builder()
+                        .launchConfigurationName(name)
+                        .instanceId(request.instanceId())
+                        .build());
+        try {
+            store(context, group.build());
+        } catch (AwsServiceException failure) {
+            // After a server's error, the group may exist.
+            if (failure.statusCode() < 500) {
+                context.part("undo").resources(AutoScalingState.CONFIGURATIONS).delete(() -> name);
+            }
+            throw failure;
+        }
+    }
+
+    private static void store(RequestContext context, CreateAutoScalingGroupRequest request) {
         String name = request.autoScalingGroupName();
         INVALID.unless(
                 name.matches("[ -9;-~]+"), "A group's name has printable ASCII characters other than the colon.");

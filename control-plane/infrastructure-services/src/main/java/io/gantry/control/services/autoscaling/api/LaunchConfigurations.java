@@ -6,13 +6,16 @@ import static io.gantry.control.services.autoscaling.core.AutoScalingState.CONFI
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.controller.UserDataText;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.InstanceTypes;
+import io.gantry.control.services.ec2.core.StoredInstance;
 import java.time.Instant;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.CreateLaunchConfigurationRequest;
@@ -20,6 +23,7 @@ import software.amazon.awssdk.services.autoscaling.model.DeleteLaunchConfigurati
 import software.amazon.awssdk.services.autoscaling.model.DescribeLaunchConfigurationsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeLaunchConfigurationsResponse;
 import software.amazon.awssdk.services.autoscaling.model.LaunchConfiguration;
+import software.amazon.awssdk.services.ec2.model.Instance;
 
 /** Serves launch configurations. */
 public final class LaunchConfigurations {
@@ -37,7 +41,6 @@ public final class LaunchConfigurations {
         service.writeVoid(CreateLaunchConfigurationRequest.class, LaunchConfigurations::create)
                 .creates(CONFIGURATION)
                 .sensitive("UserData")
-                .rejects("InstanceId")
                 .withoutEffect(
                         "AssociatePublicIpAddress",
                         "BlockDeviceMappings",
@@ -56,8 +59,31 @@ public final class LaunchConfigurations {
         service.read(DescribeLaunchConfigurationsRequest.class, LaunchConfigurations::describe);
     }
 
-    private static void create(RequestContext context, CreateLaunchConfigurationRequest request) {
+    static StoredInstance instance(RequestContext context, String id) {
+        Resource<StoredInstance> row = Ec2State.INSTANCES.find(context.state(), id);
+        if (row == null) {
+            throw INVALID.apply("Invalid instance id: " + id);
+        }
+        return row.model();
+    }
+
+    /** Takes what the request leaves out from the instance that it names. */
+    private static CreateLaunchConfigurationRequest withInstanceSettings(
+            RequestContext context, CreateLaunchConfigurationRequest request) {
+        StoredInstance stored = instance(context, request.instanceId());
+        Instance instance = stored.instance();
+        var settings = CreateLaunchConfigurationRequest.builder()
+                .imageId(instance.imageId())
+                .instanceType(instance.instanceTypeAsString())
+                .keyName(instance.keyName())
+                .securityGroups(RequestMembers.texts(instance, "SecurityGroups.GroupId"))
+                .userData(stored.data().userData());
+        return ModelCopy.into(settings, request).build();
+    }
+
+    static void create(RequestContext context, CreateLaunchConfigurationRequest given) {
         context.requireLevel(AutoScalingState.LEVEL, INVALID);
+        var request = given.instanceId() == null ? given : withInstanceSettings(context, given);
         INVALID.unless(
                 request.imageId() != null && request.instanceType() != null,
                 "A launch configuration needs an ImageId and an InstanceType.");

@@ -12,6 +12,7 @@ import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.CreateOrUpdateTagsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupRequest;
+import software.amazon.awssdk.services.autoscaling.model.DeleteLaunchConfigurationRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteTagsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeletionProtection;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
@@ -62,7 +63,7 @@ public final class AutoScalingTypes {
                         .model(CreateAutoScalingGroupRequest::builder)
                         .name(NAME, 255)
                         .properties("Cooldown", "VPCZoneIdentifier", RollingUpdate.POLICY, GroupAutomationTypes.METRICS)
-                        .unsupported("InstanceId", "AvailabilityZoneIds")
+                        .unsupported("AvailabilityZoneIds")
                         .withoutEffect("NotificationConfiguration", "NotificationConfigurations")
                         .normalize(AutoScalingTypes::normalize)
                         .create(context -> {
@@ -108,6 +109,13 @@ public final class AutoScalingTypes {
             context.callIgnoring(
                     DeleteAutoScalingGroupRequest.builder().autoScalingGroupName(context.id()),
                     "ScalingActivityInProgress",
+                    "ResourceInUse");
+        }
+        if (groups.isEmpty() && context.properties().has("InstanceId")) {
+            // The group had it created. It is gone if this step is repeated, and in use if another group took it.
+            context.callIgnoring(
+                    DeleteLaunchConfigurationRequest.builder().launchConfigurationName(context.id()),
+                    "ValidationError",
                     "ResourceInUse");
         }
         return context.until(groups.isEmpty(), () -> "Waiting for the instances of the group to drain and terminate.");

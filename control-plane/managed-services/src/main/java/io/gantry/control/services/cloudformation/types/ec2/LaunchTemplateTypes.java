@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
@@ -7,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateRequest;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateResponse;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateVersionRequest;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateVersionResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteLaunchTemplateRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceAttributeRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
+import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplate;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateIamInstanceProfileSpecificationRequest;
 import software.amazon.awssdk.services.ec2.model.MarketType;
@@ -81,7 +87,7 @@ final class LaunchTemplateTypes {
         return ResourceHandler.of("AWS::AutoScaling::LaunchConfiguration")
                 .name("LaunchConfigurationName", MAX_NAME_LENGTH)
                 .properties("ImageId", "InstanceType", "UserData", "KeyName", "EbsOptimized", "MetadataOptions")
-                .properties("SpotPrice", "SecurityGroups", "IamInstanceProfile")
+                .properties("SpotPrice", "SecurityGroups", "IamInstanceProfile", "InstanceId")
                 .withoutEffect(
                         "AssociatePublicIpAddress",
                         "BlockDeviceMappings",
@@ -91,13 +97,12 @@ final class LaunchTemplateTypes {
                         "KernelId",
                         "PlacementTenancy",
                         "RamDiskId")
-                .unsupported("InstanceId")
                 .replacedByAllBut()
                 .create(context -> {
                     String name = context.properties().required("LaunchConfigurationName");
                     context.call(CreateLaunchTemplateRequest.builder()
                             .launchTemplateName(name)
-                            .launchTemplateData(templateData(context.properties())));
+                            .launchTemplateData(templateData(withInstanceSettings(context))));
                     return name;
                 })
                 .delete(
@@ -105,6 +110,27 @@ final class LaunchTemplateTypes {
                                 DeleteLaunchTemplateRequest.builder().launchTemplateName(context.id())),
                         NOT_FOUND)
                 .build();
+    }
+
+    /** Takes what a launch configuration leaves out from the instance that it names. */
+    private static Properties withInstanceSettings(ResourceContext context) {
+        Properties given = context.properties();
+        String id = given.text("InstanceId");
+        if (id == null) {
+            return given;
+        }
+        Instance instance = context.call(
+                        DescribeInstancesRequest.builder().instanceIds(id), DescribeInstancesResponse.class)
+                .reservations()
+                .getFirst()
+                .instances()
+                .getFirst();
+        SdkPojo attribute = context.call(
+                DescribeInstanceAttributeRequest.builder().instanceId(id).attribute("userData"), SdkPojo.class);
+        var settings = new TreeMap<String, Object>();
+        settings.put("SecurityGroups", RequestMembers.texts(instance, "SecurityGroups.GroupId"));
+        RequestMembers.texts(attribute, "UserData.Value").forEach(text -> settings.put("UserData", text));
+        return given.withDefaults(settings);
     }
 
     private static RequestLaunchTemplateData templateData(Properties configuration) {
