@@ -6,7 +6,6 @@ import io.gantry.common.patch.KeyedList;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.View;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -169,7 +168,7 @@ public final class VpcNetworks {
     }
 
     /** Whether the routes and security groups of a task's interface let it connect to a port outside its VPC. */
-    public static boolean canConnect(View stored, String interfaceId, InetSocketAddress target) {
+    public static boolean canConnect(View stored, String interfaceId, IpRange address, int port) {
         View view = DefaultVpc.include(stored);
         Resource<TaskInterface> row = Ec2State.INTERFACES.find(view, interfaceId);
         Resource<VpcConfig> vpc =
@@ -178,8 +177,6 @@ public final class VpcNetworks {
             return false;
         }
         TaskInterface eni = row.model();
-        IpRange address = IpRange.of(target.getAddress());
-        int port = target.getPort();
         return interfaceOf(eni, Routing.exitOf(view, eni.vpcId(), eni.subnetId()))
                         .egress()
                 && vpc.model().cidrs().stream()

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.agent.payload;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.services.ec2.core.VpcNetworks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
@@ -11,6 +12,7 @@ public record PublicS3Endpoint(String url, InetSocketAddress address) {
     /** The other tasks keep the relay, which needs no route. */
     boolean isReachableBy(ClusterState state, Task task) {
         InterfaceAttachment attachment = task.attachment();
-        return attachment == null || VpcNetworks.canConnect(state.state(), attachment.id(), address);
+        IpRange target = IpRange.of(address.getAddress());
+        return attachment == null || VpcNetworks.canConnect(state.state(), attachment.id(), target, address.getPort());
     }
 }
