@@ -31,7 +31,7 @@ public final class NetworkCounters {
             if (colon > 0) {
                 String[] values = line.substring(colon + 1).strip().split("\\s+", -1);
                 var counters = new TreeMap<String, Long>();
-                for (int i = 0; i < COLUMNS.size(); i++) {
+                for (int i = 0; i < COLUMNS.size() && FIRST_TX_COLUMN + i < values.length; i++) {
                     counters.put("rx_" + COLUMNS.get(i), Long.parseLong(values[i]));
                     counters.put("tx_" + COLUMNS.get(i), Long.parseLong(values[FIRST_TX_COLUMN + i]));
                 }

@@ -15,7 +15,8 @@ final class InterfaceDocumentTest {
 
     private static ObjectNode document(boolean detailed) {
         ObjectNode network = AcsJson.mapper().createObjectNode();
-        InterfaceDocument.write(network, AcsJson.mapper().readValue(ENI, AcsNetworkInterface.class), detailed);
+        AcsNetworkInterface eni = AcsJson.mapper().readValue(ENI, AcsNetworkInterface.class);
+        InterfaceDocument.write(network, eni, detailed ? HostFacts.NONE : null);
         return network;
     }
 
