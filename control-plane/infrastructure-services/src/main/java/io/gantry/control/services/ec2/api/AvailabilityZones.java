@@ -72,8 +72,8 @@ record AvailabilityZones(InstanceSource source) {
     private static void requireKnown(List<String> requested, Collection<String> known) {
         for (String zone : requested) {
             if (!known.contains(zone)) {
-                throw INVALID.apply(
-                        "Invalid availability zone: [" + zone + "]. The zones are: " + String.join(", ", known));
+                throw INVALID.apply("Invalid availability zone: [" + zone + "]. The zones are: "
+                        + String.join(", ", known) + ". Use one of them, or deploy to the region of that zone.");
             }
         }
     }
