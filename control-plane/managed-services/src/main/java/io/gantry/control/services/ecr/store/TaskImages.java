@@ -199,8 +199,10 @@ public final class TaskImages {
         ClusterState state = ClusterState.of(root.in(region));
         Task task = state.tasks().get(TaskId.parse(role.sessionName()));
         TaskDefinitionRow row = task == null ? null : state.taskDefinitions().get(task.taskDefinition());
-        return Stream.ofNullable(row)
-                .flatMap(each -> each.definition().containerDefinitions().stream())
+        if (row == null) {
+            return repository.arn();
+        }
+        return row.definition().containerDefinitions().stream()
                 .filter(each -> repository.equals(locate(root, region, each.image())))
                 .flatMap(each -> Stream.ofNullable(EcrImage.parse(each.image())))
                 .map(image -> new Arn("ecr", image.region(), image.registryId(), "repository/" + repository.name())
