@@ -2,6 +2,7 @@ package io.gantry.control;
 
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.restic.core.ResticState;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
@@ -30,6 +31,7 @@ public final class EcsTestSchema implements Schema.Source {
     @Override
     public void declare(Schema.Builder schema) {
         ResourceCommands.declare(schema);
+        Waivers.declare(schema);
         FaultState.declare(schema);
         EcsState.declare(schema);
         Ec2State.declare(schema);

@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
 
@@ -8,5 +9,6 @@ public final class PlatformTestSchema implements Schema.Source {
     @Override
     public void declare(Schema.Builder schema) {
         ResourceCommands.declare(schema);
+        Waivers.declare(schema);
     }
 }
