@@ -40,6 +40,7 @@
         <awssdk.codedeploy.version>2.40.2</awssdk.codedeploy.version>
         <awssdk.servicediscovery.version>2.50.2</awssdk.servicediscovery.version>
         <awssdk.applicationautoscaling.version>2.49.3</awssdk.applicationautoscaling.version>
+        <awssdk.fis.version>2.40.2</awssdk.fis.version>
         <awssdk.efs.version>2.41.24</awssdk.efs.version>
         <awssdk.backup.version>2.42.40</awssdk.backup.version>
         <awssdk.resourcegroups.version>2.40.2</awssdk.resourcegroups.version>
@@ -456,6 +457,25 @@
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>scheduler</artifactId>
                 <version>${awssdk.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>fis</artifactId>
+                <version>${awssdk.fis.version}</version>
                 <exclusions>
                     <exclusion>
                         <groupId>software.amazon.awssdk</groupId>

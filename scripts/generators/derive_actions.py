@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 SERVICES = """acm application-autoscaling autoscaling backup cloudformation cloudwatch codedeploy ec2
-ecr ecs elasticfilesystem elasticloadbalancing events iam kms logs route53 s3 scheduler secretsmanager
+ecr ecs elasticfilesystem elasticloadbalancing events fis iam kms logs route53 s3 scheduler secretsmanager
 dynamodb elasticache lambda sqs rds resource-groups servicediscovery sns ssm sts tag""".split()
 
 HEADER = """\

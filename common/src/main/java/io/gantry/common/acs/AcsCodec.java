@@ -35,6 +35,8 @@ public final class AcsCodec {
             AcsMessage.GantryBalancerPatchMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,
             AcsMessage.GantryImagesMessage.class,
+            AcsMessage.GantryFaultMessage.class,
+            AcsMessage.GantryFaultStatusMessage.class,
             AcsMessage.GantryVolumeMessage.class,
             AcsMessage.GantryVolumeStatusMessage.class));
 

@@ -3,6 +3,8 @@ package io.gantry.common.acs;
 import static java.util.Objects.requireNonNull;
 
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.fault.DesiredFault;
+import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
@@ -539,6 +541,31 @@ public sealed interface AcsMessage {
         public GantryVolumeStatusMessage {
             volumes = List.copyOf(volumes);
             jobs = List.copyOf(jobs);
+        }
+    }
+
+    /**
+     * Gantry's extension, server to agent: all faults of the worker. Sent after each change and each connect, only to
+     * workers with {@link #CAPABILITY}. The worker ends and forgets a fault that is not listed.
+     */
+    record GantryFaultMessage(List<DesiredFault> faults) implements AcsMessage {
+        public static final String CAPABILITY = "gantry.capability.faults";
+
+        /** The attribute of workers that allow faults of the whole worker. */
+        public static final String WORKER_CAPABILITY = "gantry.capability.worker-faults";
+
+        public GantryFaultMessage {
+            faults = List.copyOf(faults);
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: the status of the listed faults. Sent after each {@link GantryFaultMessage}
+     * and each change, and repeated every 5 seconds while any is listed; it is not acknowledged.
+     */
+    record GantryFaultStatusMessage(List<FaultStatus> faults) implements AcsMessage {
+        public GantryFaultStatusMessage {
+            faults = List.copyOf(faults);
         }
     }
 

@@ -80,6 +80,8 @@ import io.gantry.control.services.eventbridge.EventBridgeModule;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.invoke.TargetDefinitions;
 import io.gantry.control.services.eventbridge.pattern.EventPattern;
+import io.gantry.control.services.fis.FisModule;
+import io.gantry.control.services.fis.core.FisState;
 import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
@@ -154,6 +156,7 @@ public final class Modules implements Schema.Source {
         SnsState.declare(schema);
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
+        FisState.declare(schema);
         AwsBackupState.declare(schema);
         ScalingState.declare(schema);
         JoinGrant.declare(schema);
@@ -203,6 +206,7 @@ public final class Modules implements Schema.Source {
                 new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),
                 new SchedulerModule(node, ecs.settings().hooks()),
                 backup,
+                new FisModule(node, authorizer(node)),
                 new AlarmModule(node),
                 new SnsModule(
                         node,

@@ -79,7 +79,7 @@ class ArchitectureTest {
     /** A service may depend only on services of a later layer. Each service must be listed. */
     private static final List<List<String>> LAYERS = List.of(
             List.of("cloudformation"),
-            List.of("backup", "scheduler"),
+            List.of("backup", "fis", "scheduler"),
             List.of("dynamodb", "elasticache", "eventbridge", "lambda", "rds", "sqs"),
             List.of("applicationautoscaling", "codedeploy", "ecr", "engines"),
             List.of("ecs"),

@@ -47,6 +47,7 @@ import software.amazon.awssdk.services.efs.EfsClient;
 import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
+import software.amazon.awssdk.services.fis.FisClient;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
@@ -122,6 +123,7 @@ class EveryOperationTest {
                 Map.entry("rds", node.client(RdsClient.builder(), region, key)),
                 Map.entry("elasticache", node.client(ElastiCacheClient.builder(), region, key)),
                 Map.entry("resource-groups", node.client(ResourceGroupsClient.builder(), region, key)),
+                Map.entry("fis", node.client(FisClient.builder(), region, key)),
                 Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
                 Map.entry("application-autoscaling", node.client(ApplicationAutoScalingClient.builder(), region, key)),
                 Map.entry("autoscaling", node.client(AutoScalingClient.builder(), region, key)),

@@ -192,6 +192,8 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.GantryBalancerPatchMessage _,
                     AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
+                    AcsMessage.GantryFaultMessage _,
+                    AcsMessage.GantryFaultStatusMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->
                 log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");

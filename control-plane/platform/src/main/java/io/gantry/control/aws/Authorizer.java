@@ -93,6 +93,15 @@ public final class Authorizer {
         });
     }
 
+    /** The same for a role that a service acts with. */
+    public void requireOperator(Identity actor, String call) {
+        try {
+            requireOperator(internal(actor), call);
+        } catch (WireException denied) {
+            throw AwsErrors.of(403, "AccessDenied", String.valueOf(denied.getMessage()));
+        }
+    }
+
     /** The same without an alternative. */
     public void requireOperator(Caller caller, String call) {
         requireOperator(caller, call, null);

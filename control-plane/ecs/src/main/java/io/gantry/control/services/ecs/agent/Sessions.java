@@ -112,6 +112,7 @@ public final class Sessions implements Replica.Listener {
         note(changes);
         if (NetworkRenderer.changed(lastApplied, state)
                 || FileSystemDeletionUpdates.changed(lastApplied, state)
+                || FaultUpdates.changed(lastApplied, state)
                 || VolumeUpdates.changed(context.volumeWork(), lastApplied, state)
                 || !Objects.equals(lastApplied.realm(), state.realm())) {
             allChanged.set(true);

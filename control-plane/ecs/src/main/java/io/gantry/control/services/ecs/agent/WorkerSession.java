@@ -53,6 +53,7 @@ public final class WorkerSession {
     private final LeaseUpdates leases;
     private final BalancerNodeReports balancers;
     private final VolumeUpdates volumes;
+    private final FaultUpdates faults;
     private AcsMessage.@Nullable GantryImagesMessage images;
     private long silentNanos;
     private long watchedNanos;
@@ -74,6 +75,7 @@ public final class WorkerSession {
         this.networks = new NetworkUpdates(context.networks(), agent);
         this.balancers = new BalancerNodeReports(worker, context);
         this.volumes = new VolumeUpdates(worker, context);
+        this.faults = new FaultUpdates(worker, context);
         this.messages = new Messages(worker, session, context);
         this.delivery = new TaskDelivery(this, context, agent, messages);
         this.leases = new LeaseUpdates(this, context);
@@ -232,6 +234,10 @@ public final class WorkerSession {
         if (!applied || !agent.writable() || context.transfers().contains(this)) {
             return;
         }
+        AcsMessage ordered = faults.next(root, row);
+        if (ordered != null) {
+            agent.send(ordered);
+        }
         WorkerStates states = WorkerStates.of(state.state(), worker);
         // Before the payloads, so that a task's rules are in place when it starts.
         if (!networks.send(root, states, row, allowLarge)) {
@@ -292,6 +298,7 @@ public final class WorkerSession {
                 reconcile();
             }
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
+            case AcsMessage.GantryFaultStatusMessage report -> faults.received(report);
             case GantryHeartbeatMessage(long number) -> renew(number);
             case AcsMessage.GantryTaskLeasesAck(var held) -> leases.confirmed(held);
             default -> {

@@ -25,7 +25,10 @@ public final class AwsManagedPolicies {
     private static final long CREATED_AT_MILLIS =
             Instant.parse("2015-02-06T00:00:00Z").toEpochMilli();
     private static final Map<String, Resource<ManagedPolicy>> BY_ARN = Stream.of(
-                    GeneralPolicyCatalog.all(), EcsPolicyCatalog.all(), BackupPolicyCatalog.all())
+                    GeneralPolicyCatalog.all(),
+                    EcsPolicyCatalog.all(),
+                    BackupPolicyCatalog.all(),
+                    FisPolicyCatalog.all())
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableMap(policy -> policy.arn("aws"), AwsManagedPolicies::row));
 

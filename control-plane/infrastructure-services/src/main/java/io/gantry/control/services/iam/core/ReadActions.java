@@ -46,6 +46,8 @@ final class ReadActions {
             events:Describe*
             events:List*
             events:TestEventPattern
+            fis:Get*
+            fis:List*
             iam:Get*
             iam:List*
             iam:SimulateCustomPolicy

@@ -30,6 +30,7 @@ public final class ResourceTypes {
                     EventBridgeTypes.all(),
                     Route53Types.all(),
                     SchedulerTypes.all(),
+                    FisTypes.all(),
                     SnsTypes.all(),
                     SqsTypes.all(),
                     List.of(FunctionType.handler(), TableType.handler()),

@@ -100,7 +100,7 @@ class ResourceSchemaTest {
     void someChangesAreMadeInPlaceOrRejectedInsteadOfReplacing() {
         assertMembers(each -> each.isActedOn() && each.word().endsWith("~") && !each.replaces(), """
                 SubnetNetworkAclAssociation.NetworkAclId SubnetRouteTableAssociation.RouteTableId
-                VPCGatewayAttachment.VpcId ExpressGatewayService.Tags KeyPair.Tags Service.DeploymentController
+                VPCGatewayAttachment.VpcId ExpressGatewayService.Tags ExperimentTemplate.Tags KeyPair.Tags Service.DeploymentController
                 CustomResource.ServiceToken Bucket.ObjectLockEnabled DBInstance.Port
                 """);
     }

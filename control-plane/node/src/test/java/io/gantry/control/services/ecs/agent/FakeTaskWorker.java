@@ -11,18 +11,28 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** A worker of the Fargate pool. Tasks of the image "broken" fail, and others take 5 s to stop. */
 public final class FakeTaskWorker implements Outbound {
     private final TestNode node;
     private final WorkerSession session;
+    private final Consumer<AcsMessage> observer;
 
     public FakeTaskWorker(TestNode node) {
+        this(node, Map.of(), _ -> {});
+    }
+
+    /** A worker with further attributes, which shows each message to an observer. */
+    public FakeTaskWorker(TestNode node, Map<String, String> further, Consumer<AcsMessage> observer) {
         this.node = node;
+        this.observer = observer;
         var id = new WorkerId(7, 1);
-        var attributes = Map.of(AcsMessage.GantryLeaseMessage.CAPABILITY, "", "gantry.fargate-pool", "containers");
+        var attributes = new HashMap<>(further);
+        attributes.putAll(Map.of(AcsMessage.GantryLeaseMessage.CAPABILITY, "", "gantry.fargate-pool", "containers"));
         node.submit(new InstanceCommand.RegisterWorker(
                 id,
                 false,
@@ -41,6 +51,10 @@ public final class FakeTaskWorker implements Outbound {
         beat();
     }
 
+    public void reply(AcsMessage message) {
+        session.received(message);
+    }
+
     private void beat() {
         session.received(new AcsMessage.GantryHeartbeatMessage(1));
         node.time.after(Duration.ofSeconds(2), this::beat);
@@ -48,6 +62,7 @@ public final class FakeTaskWorker implements Outbound {
 
     @Override
     public void send(AcsMessage message) {
+        observer.accept(message);
         if (message instanceof AcsMessage.PayloadMessage payload) {
             for (AcsTask task : payload.tasks()) {
                 boolean stops = task.desiredStatus().toString().equals("STOPPED");

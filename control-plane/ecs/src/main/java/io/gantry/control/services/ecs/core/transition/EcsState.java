@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerFaults;
 
 /** Declares the tables, commands and deadlines of ECS, and dispatches its commands. */
 public final class EcsState {
@@ -35,6 +36,7 @@ public final class EcsState {
         schema.command("ecs.confirmLease", 3, ConfirmLease.class, FencingEdits::confirm);
         schema.command("ecs.resumeStarts", ResumeStarts.LEVEL, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);
+        WorkerFaults.declare(schema);
         AlarmEdits.declare(schema);
         ImpairmentEdits.declare(schema);
         ExpressScaling.TARGETS.declare(schema);

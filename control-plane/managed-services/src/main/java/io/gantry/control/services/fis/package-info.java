@@ -1,0 +1,5 @@
+/** AWS Fault Injection Service. */
+@NullMarked
+package io.gantry.control.services.fis;
+
+import org.jspecify.annotations.NullMarked;
