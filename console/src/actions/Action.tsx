@@ -118,6 +118,8 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
         },
         onSuccess: (values) => {
             close();
+            // The next page must not show what a namesake had.
+            queries.removeQueries({ type: "inactive" });
             if (next) navigate(next(values));
             void queries.invalidateQueries();
         },

@@ -10,6 +10,7 @@ import { Action, ActionForm } from "./Action";
 import { configurationFor, portChanges } from "./deploySteps";
 import { DefinitionSelect, validPath, validPort } from "./fields";
 import { useDeploymentHistory } from "./history";
+import { ownerIn, ownerOf } from "./ownership";
 import { Plan } from "./Plan";
 import { bindingsOf } from "./ports";
 import { named } from "./services";
@@ -61,7 +62,8 @@ function DeployForm({ service, initial }: Props & { initial: string }) {
             bake: present?.bakeTimeInMinutes || 5,
             /** By binding; a port that was not typed follows the revision. */
             ports: [] as (number | undefined)[],
-            admits: true,
+            /** Undefined until it is chosen. */
+            admits: undefined as boolean | undefined,
             healthPath: undefined as string | undefined,
         },
         validate: {
@@ -71,9 +73,12 @@ function DeployForm({ service, initial }: Props & { initial: string }) {
             healthPath: (path) => path !== undefined && validPath(path),
         },
     });
-    const { definition: taskDefinition, strategy, bake, ports, admits, healthPath } = form.values;
+    const { definition: taskDefinition, strategy, bake, ports, healthPath } = form.values;
     const { loading, chosen, bindings, groups, checked } = useSurroundings(service, taskDefinition);
     const changes = portChanges(service, bindings, chosen, ports, groups);
+    // Other services may share a group that the service form did not create for this one.
+    const owner = ownerOf(shortName(service.clusterArn), service.serviceName);
+    const admits = form.values.admits ?? groups.every((group) => ownerIn(group.Tags) === owner);
     const rebinds = changes.update.loadBalancers ?? changes.update.serviceRegistries;
     const update = { ...named(service), taskDefinition, forceNewDeployment: taskDefinition === running || undefined };
     const configuration = configurationFor(present, strategy, bake);
@@ -154,7 +159,8 @@ function DeployForm({ service, initial }: Props & { initial: string }) {
                 <Checkbox
                     label="Open the new port"
                     description={`Whatever may reach the old port through ${changes.groupNames.join(", ")} may reach the new one too.`}
-                    {...form.getInputProps("admits", { type: "checkbox" })}
+                    checked={admits}
+                    onChange={(event) => form.setFieldValue("admits", event.currentTarget.checked)}
                 />
             )}
             {/* A plan knows only registered revisions, and the service's present ports. */}

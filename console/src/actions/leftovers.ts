@@ -96,7 +96,10 @@ async function balancing(service: Wire<Service>, owner: string) {
     const all = arns.length > 0 ? await listTargetGroups() : [];
     const present = all.filter((group) => arns.includes(group.TargetGroupArn ?? ""));
     const owners = await ownersOf(present.map((group) => group.TargetGroupArn));
-    const groups = present.filter((group) => owners.get(group.TargetGroupArn) === owner);
+    const shared = present.length > 0 ? await targetGroupsOfOthers(service) : [];
+    const groups = present.filter(
+        ({ TargetGroupArn = "" }) => owners.get(TargetGroupArn) === owner && !shared.includes(TargetGroupArn),
+    );
     const LoadBalancerArns = [...new Set(groups.flatMap((group) => group.LoadBalancerArns ?? []))];
     const { LoadBalancers = [] } =
         LoadBalancerArns.length > 0 ? await call(ELB, "describeLoadBalancers", { LoadBalancerArns }) : {};
@@ -113,6 +116,19 @@ async function balancing(service: Wire<Service>, owner: string) {
             })),
     ];
     return { leftovers, securityGroups: detached.flatMap((each) => each.securityGroups) };
+}
+
+async function targetGroupsOfOthers({ serviceArn }: Wire<Service>): Promise<string[]> {
+    const clusters = await listAll("ecs", "listClusters", {}, "clusterArns", "nextToken");
+    const perCluster = clusters.map(async (cluster) => {
+        const arns = await listAll("ecs", "listServices", { cluster, maxResults: 100 }, "serviceArns", "nextToken");
+        return inBatches(
+            arns.filter((arn) => arn !== serviceArn),
+            10,
+            (services) => call("ecs", "describeServices", { cluster, services }).then((reply) => reply.services),
+        );
+    });
+    return (await Promise.all(perCluster)).flat().flatMap(targetGroupsOf);
 }
 
 function listTargetGroups() {

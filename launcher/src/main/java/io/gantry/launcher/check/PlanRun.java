@@ -157,6 +157,11 @@ final class PlanRun {
     /** Null if the node did not create anything. */
     private @Nullable CreatedResource call(Call call, RequestMapper mapper, boolean exact, Finding.Resource resource) {
         Operation<?> operation = node.operation(call.operation());
+        String acl = call.arguments().path("acl").asString("");
+        if (call.operation().matches("s3:.*Object") && !acl.matches("|private|bucket-owner-full-control")) {
+            resource.missing(
+                    "The ACL %s is not supported".formatted(acl), "Remove it, and grant access with a bucket policy.");
+        }
         // These take a body, which a plan lacks.
         if (operation.level() != Operation.Level.WRITE || call.operation().matches("s3:.*Object")) {
             return null;

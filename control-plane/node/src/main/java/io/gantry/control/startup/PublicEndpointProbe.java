@@ -69,7 +69,8 @@ public final class PublicEndpointProbe implements AutoCloseable {
                 requireS3(url.getScheme() + "://" + bucket + '.' + url.getAuthority() + "/key");
                 return new PublicS3Endpoint(url.getScheme() + "://" + url.getAuthority(), socket);
             } catch (IOException failure) {
-                if (tls) {
+                // One of several addresses would be a single point of failure that the name is not.
+                if (tls || InetAddress.getAllByName(url.getHost()).length > 1) {
                     throw failure;
                 }
             }

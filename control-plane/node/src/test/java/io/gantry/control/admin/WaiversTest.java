@@ -64,6 +64,7 @@ final class WaiversTest {
         call("waivers-add", "logs:KmsKeyId");
         create.run();
         logs.createLogGroup(r -> r.logGroupName("/other/web"));
+        logs.createLogGroup(r -> r.logGroupName("web"));
         logs.putRetentionPolicy(r -> r.logGroupName("/ecs/web").retentionInDays(7));
         logs.deleteRetentionPolicy(r -> r.logGroupName("/ecs/web"));
         logs.createLogStream(r -> r.logGroupName("/ecs/web").logStreamName("a"));
@@ -74,7 +75,7 @@ final class WaiversTest {
                         .describeLogGroups()
                         .logGroups())
                 .extracting(LogGroup::kmsKeyId)
-                .containsExactly("key", null);
+                .containsExactly("key", null, null);
         assertThat(relying("logs:kmsKeyId")).singleElement().asString().contains(":log-group:/ecs/web");
 
         logs.deleteLogGroup(r -> r.logGroupName("/ecs/web"));

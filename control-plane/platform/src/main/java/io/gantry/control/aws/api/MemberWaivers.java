@@ -178,13 +178,19 @@ final class MemberWaivers {
 
     /** Adds the members of the request's resource, and of any that the structure identifies. */
     private SdkPojo echoed(State state, SdkPojo structure, String named) {
-        Stream<String> own = structure.sdkFields().stream()
+        List<String> own = structure.sdkFields().stream()
                 .filter(field -> IDENTIFIER.matcher(field.memberName()).matches())
                 .flatMap(field -> field.getValueOrDefault(structure) instanceof String text && !text.isEmpty()
                         ? Stream.of(text)
-                        : Stream.empty());
+                        : Stream.empty())
+                .toList();
+        // A name is ambiguous, so the ARN that ends with it takes its place.
+        Stream<String> unambiguous = own.stream()
+                .filter(name -> own.stream()
+                        .noneMatch(other -> other.startsWith("arn:") && !other.equals(name) && other.endsWith(name)));
         SdkPojo result = structure;
-        for (String name : Stream.concat(Stream.of(named), own).distinct().toList()) {
+        for (String name :
+                Stream.concat(Stream.of(named), unambiguous).distinct().toList()) {
             for (Resource<WaivedMember> row : rows(state, name).toList()) {
                 JsonNode echo = JsonMapper.shared().readTree(row.model().echo());
                 if (row.model().arn().endsWith(name)

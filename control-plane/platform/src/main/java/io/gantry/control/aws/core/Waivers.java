@@ -27,7 +27,9 @@ public final class Waivers {
     /** Words in the names of what decides who has access, protects traffic, or may hold a secret. */
     private static final Pattern PROTECTED = Pattern.compile(
             "(?i:auth(?!or$)|polic(y|ies)|permission|securitygroup|tls|ssl|certificate|transitencryption|password|credential"
-                    + "|codesigning|publicaccess|(?<!client)token|encryptioncontrol|userdata|presigned)|Acl|ACL|Grant|MFA|Mfa|UserGroup|^Domain");
+                    + "|codesigning|publicaccess|(?<!client)token|encryptioncontrol|userdata|presigned)|Acl|ACL|Grant|MFA|Mfa|UserGroup|^Domain|SourceAccess"
+                    // Without these, an operation would report what it has not done.
+                    + "|^(Attribute|Value|SnapshotArns|NewDB.*Identifier)$");
 
     public record Waiver(String name) {}
 

@@ -61,18 +61,23 @@ public final class FargatePool {
 
     /** Why a Fargate task of this account finds no worker at all; it begins with AWS's words. */
     public static String unavailable(ClusterState state) {
+        String unavailable = "Capacity is unavailable at this time. ";
+        // The reason of an expired job is stored, so all nodes must give the same.
+        if (state.level() < Service.CAUSES_LEVEL) {
+            return unavailable + "Please try again later or in a different availability zone.";
+        }
         InstallationIdentity realm = state.realm();
-        boolean admitted = realm == null
+        if (realm == null
                 || state.state().accounts().size() <= 1
                 || state.workers()
                         .values()
-                        .anyMatch(worker -> worker.attributes().containsKey(ATTRIBUTE));
-        return "Capacity is unavailable at this time. "
-                + (admitted
-                        ? "No active worker offers Fargate. The operator can start one, or end a drain."
-                        : ("No worker of the Fargate pool admits the account %1$s. The operator admits an account"
-                                        + " other than the installation's own with the worker attribute %2$s%1$s=yes.")
-                                .formatted(realm.account(), ACCOUNT_ATTRIBUTE));
+                        .anyMatch(worker -> worker.attributes().containsKey(ATTRIBUTE))) {
+            return unavailable + "No active worker offers Fargate. The operator can start one, or end a drain.";
+        }
+        return unavailable
+                + ("No worker of the Fargate pool admits the account %1$s. The operator admits an account"
+                                + " other than the installation's own with the worker attribute %2$s%1$s=yes.")
+                        .formatted(realm.account(), ACCOUNT_ATTRIBUTE);
     }
 
     /** Whether a worker or proxy is open to accounts other than home. */
