@@ -49,6 +49,7 @@ class ArchitectureTest {
                     "java.time..",
                     "io.gantry.common.check..",
                     "io.gantry.common.dns..",
+                    "io.gantry.common.fault..",
                     "io.gantry.common.model..",
                     "io.gantry.common.table..",
                     "io.gantry.common.traffic..",

@@ -15,7 +15,7 @@ import io.gantry.control.services.ecs.core.state.WorkerFaults;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.fis.core.ActionType;
 import io.gantry.control.services.fis.core.FisState;
-import io.gantry.control.services.fis.core.TemplateRules;
+import io.gantry.control.services.fis.document.TemplateRules;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -25,7 +25,7 @@ public enum TargetType {
         return id;
     }
 
-    boolean hasParameter(String name) {
+    public boolean hasParameter(String name) {
         return !name.isEmpty() && List.of(parameters.split(" ", -1)).contains(name);
     }
 

@@ -58,7 +58,7 @@ class PropertiesTest {
         {}|Cpu is required.
         {'Cpu':null,'Cpus':1}|Cpus is not known.
         {'Cpu':{}}|Cpu must be text.
-        {'Cpu':1,'IpcMode':'host'}|IpcMode is not supported by Gantry.
+        {'Cpu':1,'IpcMode':'host'}|IpcMode is not supported by Gantry. (The operator can accept it without effect: gantry waivers add Test.IpcMode)
         {'Cpu':1,'Volumes':{}}|Volumes must be a list.
         {'Cpu':1,'Volumes':[null,{'Nam':'x'}]}|Volumes[1].Nam is not known.
         {'Cpu':1,'ContainerDefinitions':[{'Memory':'1e999999999'}]}|ContainerDefinitions[0].Memory must be a whole number.

@@ -1,4 +1,4 @@
-package io.gantry.control.services.fis.core;
+package io.gantry.control.services.fis.document;
 
 import io.gantry.common.model.Arn;
 import java.util.ArrayList;

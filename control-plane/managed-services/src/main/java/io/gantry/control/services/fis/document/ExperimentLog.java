@@ -1,6 +1,7 @@
-package io.gantry.control.services.fis.core;
+package io.gantry.control.services.fis.document;
 
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
+import io.gantry.control.services.fis.core.ExperimentRow;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,8 +1,11 @@
-package io.gantry.control.services.fis.core;
+package io.gantry.control.services.fis.document;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
+import io.gantry.control.services.fis.core.ActionType;
+import io.gantry.control.services.fis.core.Parameter;
+import io.gantry.control.services.fis.core.TargetType;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.function.Predicate;
