@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -98,5 +99,51 @@ test("stored results are validated, and their text stays text", async (t) => {
         await page.goBack();
     }
     await logs("deleteLogGroup");
+    assert.deepEqual(problems, []);
+});
+
+test("a service's page shows the experiments that affect it, and stops them", async (t) => {
+    const { page, problems } = await openBrowser(t);
+    await signIn(page, "/experiments");
+    async function start(name, actions, targets) {
+        const { experimentTemplate: template } = await aws(page, "fis", "createExperimentTemplate", {
+            clientToken: randomUUID(),
+            description: name,
+            roleArn: "arn:aws:iam::000000000000:role/experiments",
+            stopConditions: [{ source: "none" }],
+            actions,
+            targets,
+        });
+        const input = { clientToken: randomUUID(), experimentTemplateId: template.id, tags: { Name: name } };
+        const { experiment } = await aws(page, "fis", "startExperiment", input);
+        await aws(page, "fis", "deleteExperimentTemplate", { id: template.id });
+        return experiment.id;
+    }
+    const wait = { actionId: "aws:fis:wait", parameters: { duration: "PT5M" } };
+    const stop = { actionId: "aws:ecs:stop-task", targets: { Tasks: "one" }, startAfter: ["wait"] };
+    const parameters = { cluster: "default", service: "hello" };
+    const one = { resourceType: "aws:ecs:task", parameters, selectionMode: "COUNT(1)" };
+    const ids = [await start("unrelated", { wait }), await start("on-hello", { wait, stop }, { one })];
+    const row = (name) => page.getByRole("row", { name: new RegExp(`^${name}`) });
+    async function stopOnPage(name) {
+        await row(name).getByRole("button", { name: "Stop experiment" }).click();
+        await page.getByRole("dialog").getByRole("button", { name: "Stop experiment" }).click();
+        await row(name).waitFor({ state: "detached" });
+    }
+
+    await row("unrelated").waitFor();
+    await row("on-hello").waitFor();
+    await page.goto(`${endpoint}/console/services/default/hello`);
+    await row("on-hello").getByText("aws:ecs:stop-task").waitFor();
+    assert.equal(await row("unrelated").count(), 0);
+    await assertAccessible(page);
+    await stopOnPage("on-hello");
+    await page.goto(`${endpoint}/console/experiments`);
+    await stopOnPage("unrelated");
+
+    for (const id of ids) {
+        await page.getByRole("heading", { name: "Running experiments" }).waitFor({ state: "detached" });
+        assert.equal((await aws(page, "fis", "getExperiment", { id })).experiment.state.status, "stopped");
+    }
     assert.deepEqual(problems, []);
 });

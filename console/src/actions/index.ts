@@ -4,6 +4,7 @@ export { RestoreDatabase } from "./databases";
 export { RegisterDefinition } from "./definitions";
 export { DeleteService } from "./deleteService";
 export { Deploy, DeployAgain } from "./deploy";
+export { StopExperiment } from "./experiments";
 export { AddScalingPolicy, DeleteScalingPolicy } from "./scaling";
 export { DeploymentControls, Scale } from "./services";
 export { RunTask, StopTask } from "./tasks";

@@ -14,6 +14,7 @@ import type { EFS } from "@aws-sdk/client-efs";
 import type { ElasticLoadBalancingV2 } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { ElastiCache } from "@aws-sdk/client-elasticache";
 import type { EventBridge } from "@aws-sdk/client-eventbridge";
+import type { Fis } from "@aws-sdk/client-fis";
 import type { IAM } from "@aws-sdk/client-iam";
 import type { KMS } from "@aws-sdk/client-kms";
 import type { Lambda } from "@aws-sdk/client-lambda";
@@ -39,6 +40,7 @@ interface Clients {
     elasticfilesystem: EFS;
     elasticloadbalancing: ElasticLoadBalancingV2;
     events: EventBridge;
+    fis: Fis;
     iam: IAM;
     kms: KMS;
     logs: CloudWatchLogs;

@@ -4,10 +4,12 @@ import { Listing } from "../../components/Listing";
 import { Page, To } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
 import { listRuns } from "./reports";
+import { RunningExperiments } from "./RunningExperiments";
 
 export default function Experiments() {
     return (
         <Page title="Experiments">
+            <RunningExperiments />
             <Listing
                 label="experiments"
                 source={["logs", "experiments"]}

@@ -11,6 +11,7 @@ import { Facts, Page, Section, To } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
 import { Tags } from "../../components/Tags";
 import { DefinitionLink } from "../definitions/DefinitionLink";
+import { RunningExperiments } from "../experiments/RunningExperiments";
 import { TaskLogs } from "../logs/TaskLogs";
 import { TaskTable, useTasks } from "../tasks/TaskTable";
 import { useNamedWorkers } from "../workers/names";
@@ -93,6 +94,7 @@ function Body({ service }: { service: Wire<Service> }) {
     const unhealthy = targets.data?.some((target) => target.TargetHealth?.State === "unhealthy") ?? false;
     return (
         <>
+            <RunningExperiments service={service} />
             {summary.status === "ACTIVE" && (serviceState(summary) !== "steady" || unhealthy) && (
                 <Why service={service} unhealthy={unhealthy} />
             )}
