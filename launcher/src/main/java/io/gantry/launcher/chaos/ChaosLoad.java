@@ -4,6 +4,8 @@ import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape.Structure;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.lab.load.LoadGenerator;
+import io.gantry.launcher.lab.load.Stopwatch;
 import io.gantry.launcher.local.LocalProcess;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Patience;
@@ -22,9 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.EcsRequest;
 
@@ -65,40 +65,37 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     void start() {
-        for (int i = 0; i < CLIENTS; i++) {
-            int client = i;
-            clients.execute(() -> keepCalling(client));
-        }
-    }
-
-    private void keepCalling(int client) {
-        var unanswered = new Semaphore(UNANSWERED);
-        long step = Duration.ofSeconds(1).toNanos() / CALLS_PER_SECOND;
-        // Not all at the same moment.
-        long next = System.nanoTime() + step * client / CLIENTS;
-        for (int turn = 0; running; turn++) {
-            sleepUntil(next);
-            next += step;
-            int number = turn;
-            if (unanswered.tryAcquire()) {
-                var id = new Object();
-                pending.put(id, System.nanoTime());
-                threads.execute(() -> {
-                    calls.add(call(client, number));
-                    pending.remove(id);
-                    unanswered.release();
-                });
-            } else {
-                long now = System.nanoTime();
-                calls.add(new ChaosCall(isWrite(turn), now, now, "too many unanswered", null));
+        clients.execute(() -> {
+            try {
+                new LoadGenerator(CLIENTS * CALLS_PER_SECOND, Integer.MAX_VALUE)
+                        .run(
+                                new Stopwatch(),
+                                _ -> running,
+                                (request, _, done) -> send(request % CLIENTS, request / CLIENTS, done));
+            } catch (InterruptedException ended) {
+                Thread.currentThread().interrupt();
             }
-        }
+        });
     }
 
-    private static void sleepUntil(long nanos) {
-        for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+    /** A call beyond the limit fails at once, so that it does not delay the later ones. */
+    private void send(int client, int turn, Runnable done) {
+        long now = System.nanoTime();
+        if (pending.size() >= CLIENTS * UNANSWERED) {
+            calls.add(new ChaosCall(isWrite(turn), now, now, "too many unanswered", null));
+            done.run();
+            return;
         }
+        var id = new Object();
+        pending.put(id, now);
+        threads.execute(() -> {
+            try {
+                calls.add(call(client, turn));
+            } finally {
+                pending.remove(id);
+                done.run();
+            }
+        });
     }
 
     private static boolean isWrite(int turn) {

@@ -23,7 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -104,19 +103,15 @@ public final class LoadClient implements AutoCloseable {
     /** Sends each request at its time, however slow the answers are, and waits for them all. */
     public Recording run(Stopwatch clock) throws InterruptedException {
         var recording = new Recording(load.rate(), load.seconds());
-        var open = new Semaphore(Load.MAX_OPEN_REQUESTS);
         long lookups = vertx.setPeriodic(1_000, _ -> Thread.startVirtualThread(this::resolve));
-        for (int i = 0; i < load.requests(); i++) {
-            int request = i;
-            Duration due = Duration.ofSeconds(request).dividedBy(load.rate());
-            clock.sleepUntil(due);
-            open.acquire();
-            send(true, error -> {
-                recording.add(request, clock.elapsed().minus(due), error);
-                open.release();
-            });
-        }
-        open.acquire(Load.MAX_OPEN_REQUESTS);
+        new LoadGenerator(load.rate(), Load.MAX_OPEN_REQUESTS)
+                .run(
+                        clock,
+                        request -> request < load.requests(),
+                        (request, due, done) -> send(true, error -> {
+                            recording.add(request, clock.elapsed().minus(due), error);
+                            done.run();
+                        }));
         vertx.cancelTimer(lookups);
         return recording;
     }
