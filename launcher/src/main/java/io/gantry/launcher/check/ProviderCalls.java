@@ -115,6 +115,13 @@ final class ProviderCalls {
                     return "acm:ImportCertificate";
                 }
             }
+            default -> reshapeWorkload(type);
+        }
+        return operation;
+    }
+
+    private void reshapeWorkload(String type) {
+        switch (type) {
             case "aws_ecs_service" -> service();
             case "aws_ecs_cluster_capacity_providers" ->
                 Stream.of("capacity_providers", "default_capacity_provider_strategy")
@@ -146,7 +153,6 @@ final class ProviderCalls {
                 values.putIfAbsent("description", JSON.stringNode("Managed by Terraform"));
             default -> {}
         }
-        return operation;
     }
 
     private void securityGroup() {

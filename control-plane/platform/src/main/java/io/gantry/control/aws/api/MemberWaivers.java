@@ -52,14 +52,25 @@ final class MemberWaivers {
         List<String> given = operation.waivable().stream()
                 .filter(path -> isSet(request, path))
                 .toList();
-        if (given.isEmpty()
-                && rows(contexts.node().replica().state().in(contexts.regionOf(caller)), "")
-                        .findAny()
-                        .isEmpty()) {
+        State local = contexts.node().replica().state();
+        if (local.realm() == null
+                || (given.isEmpty()
+                        && rows(local.in(contexts.regionOf(caller)), "")
+                                .findAny()
+                                .isEmpty())) {
             return handler.apply(request);
         }
         RequestContext context = contexts.writing(caller, contexts.regionOf(caller), null);
-        State root = context.scope().root();
+        State root;
+        try {
+            root = context.scope().root();
+        } catch (AwsServiceException noQuorum) {
+            if (!given.isEmpty()) {
+                throw noQuorum;
+            }
+            // Amazon's agent tries again only after the error that the service itself gives.
+            return handler.apply(request);
+        }
         List<String> waived = given.stream()
                 .filter(path -> Waivers.WAIVERS.find(root, operation.waiverOf(path)) != null)
                 .toList();

@@ -40,12 +40,12 @@ final class ServiceEventWriter {
             write(key, "has started " + count(started.size()) + ": " + names(started) + ".");
         }
         if (started.stream().map(edit::task).anyMatch(this::isEmulated)) {
-            writeUnlessRecent(
+            writeNotice(
                     key,
                     "runs tasks on a container instance that emulates awsvpc: their addresses are not routable and security groups are not enforced.");
         }
         if (started.stream().map(edit::task).anyMatch(this::lacksPublicIp)) {
-            writeUnlessRecent(
+            writeNotice(
                     key,
                     "runs tasks without the public IP address that it asks for: their container instance has no public range.");
         }
@@ -63,6 +63,13 @@ final class ServiceEventWriter {
         if (eventMessage != null) {
             String failure = plan.placementFailure();
             writeUnlessRecent(key, eventMessage, failure == null ? null : EventDetail.placementFailure(failure));
+        }
+    }
+
+    /** Unlike a cause, it is not repeated after a steady state. */
+    private void writeNotice(ServiceKey key, String sentence) {
+        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis, Service.CAUSES_LEVEL - 1)) {
+            write(key, sentence);
         }
     }
 
