@@ -155,3 +155,6 @@ credentials-file: /etc/gantry/credentials
 #allow-host-mounts: true
 #allow-host-network: true
 #allow-host-processes: true
+
+# Whether an experiment may take this whole worker down.
+#allow-worker-faults: true

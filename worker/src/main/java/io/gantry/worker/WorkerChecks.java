@@ -67,7 +67,7 @@ public final class WorkerChecks implements AutoCloseable {
                     case DOCKER -> ContainerEngineUse.REQUIRED;
                     case PROCESS -> ContainerEngineUse.NONE;
                 },
-                WorkerAgent.knownNodes(config).current());
+                WorkerParts.knownNodes(config).current());
     }
 
     /** The checks of the addresses on which a worker with these settings serves clients. */

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param gpus ids of the graphics processors that the machine offers to tasks
  * @param network for tasks in network mode awsvpc
  * @param forbidden what tasks may not have of this machine
+ * @param allowsWorkerFaults whether an experiment may take the whole worker down
  * @param efs the shared file system that holds EFS file systems
  * @param volumes where EBS volumes are kept
  * @param metrics null if Prometheus is not served
@@ -75,6 +76,7 @@ public record WorkerConfig(
         List<String> gpus,
         NetworkSettings network,
         Set<HostAccess> forbidden,
+        boolean allowsWorkerFaults,
         SharedDirectory efs,
         VolumeSettings volumes,
         @Nullable MetricsSettings metrics) {
@@ -120,6 +122,7 @@ public record WorkerConfig(
             "ALLOW_HOST_MOUNTS",
             "ALLOW_HOST_NETWORK",
             "ALLOW_HOST_PROCESSES",
+            "ALLOW_WORKER_FAULTS",
             "AWSVPC",
             "TUNNEL_ADDRESS",
             "TUNNEL_PORT",
@@ -220,6 +223,7 @@ public record WorkerConfig(
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings),
                 forbidden(settings),
+                settings.flag("ALLOW_WORKER_FAULTS", true),
                 settings.isSet("EFS_DIR")
                         ? new SharedDirectory(settings.path("EFS_DIR").toAbsolutePath())
                         : SharedDirectory.NONE,

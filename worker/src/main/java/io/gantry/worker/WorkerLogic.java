@@ -1,6 +1,7 @@
 package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
+import io.gantry.common.acs.AcsMessage.GantryFaultStatusMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
@@ -8,6 +9,7 @@ import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
 import io.gantry.common.acs.TcsMessage.GantryCheckReportMessage;
 import io.gantry.common.acs.TcsMessage.GantryProbePlanMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
+import io.gantry.common.fault.DesiredFault;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -117,6 +119,16 @@ public final class WorkerLogic {
     /** Reports the status of volumes and jobs. May be called from any thread. */
     public void report(GantryVolumeStatusMessage status) {
         loop.run(() -> session.report(status));
+    }
+
+    /** Reports the status of faults. May be called from any thread. */
+    public void report(GantryFaultStatusMessage status) {
+        loop.run(() -> session.report(status));
+    }
+
+    /** Where the desired faults go; set before the worker begins. */
+    public void sendFaultsTo(Consumer<List<DesiredFault>> receiver) {
+        session.sendFaultsTo(receiver);
     }
 
     /** Reports what the proxies counted. May be called from any thread. */

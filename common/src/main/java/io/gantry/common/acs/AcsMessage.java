@@ -554,6 +554,12 @@ public sealed interface AcsMessage {
         /** The attribute of workers that allow faults of the whole worker. */
         public static final String WORKER_CAPABILITY = "gantry.capability.worker-faults";
 
+        /**
+         * The WebSocket at which a silent worker asks whether its fault is still wanted. The parameters are
+         * {@code containerInstanceArn} and {@code fault}, and the node's only frame is {@code true} or {@code false}.
+         */
+        public static final String QUERY_PATH = "/acs/faults";
+
         public GantryFaultMessage {
             faults = List.copyOf(faults);
         }

@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Gate;
@@ -25,6 +26,8 @@ import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
+import io.gantry.control.services.ecs.agent.AgentSockets;
+import io.gantry.control.services.ecs.agent.FaultQueryEndpoint;
 import io.gantry.control.services.ecs.agent.telemetry.TcsEndpoint;
 import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.SessionApi;
@@ -185,6 +188,10 @@ final class ApiWiring {
                         virtualThreads,
                         node.logic.ecs().channels(),
                         node.joinCalls::nodeAddresses));
+        upgrades.put(
+                AcsMessage.GantryFaultMessage.QUERY_PATH,
+                new FaultQueryEndpoint(
+                        new AgentSockets(vertx, authentication, authorizer, virtualThreads), raft, node.clock));
         upgrades.put(
                 "/tcs/ws",
                 new TcsEndpoint(

@@ -3,7 +3,9 @@ package io.gantry.worker.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
@@ -14,6 +16,7 @@ import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.runtime.ContainerStreams;
+import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.StreamPeer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -72,6 +75,26 @@ final class DockerCalls implements ContainerStreams.Calls {
     public long pid(String container) throws IOException {
         InspectContainerResponse found = client.inspectContainerCmd(container).exec();
         return PauseContainers.pid(found.getId(), found);
+    }
+
+    /** Sends SIGKILL, directly if it can: the engine waits for each exit. False if the container does not run. */
+    boolean kill(String container) {
+        try {
+            if (isSupported()
+                    && ProcessHandle.of(pid(container))
+                            .map(ProcessHandle::destroyForcibly)
+                            .orElse(false)) {
+                return true;
+            }
+        } catch (IOException | NamedFailureException | NotFoundException invisible) {
+            log.atDebug().setCause(invisible).log("process not found");
+        }
+        try {
+            client.killContainerCmd(container).exec();
+            return true;
+        } catch (ConflictException | NotFoundException exited) {
+            return false;
+        }
     }
 
     void awaitSetup(AcsTask task) throws IOException, InterruptedException {

@@ -307,6 +307,21 @@ public final class DockerRuntime implements ContainerRuntime {
         });
     }
 
+    @Override
+    public void kill(List<String> runtimeIds) {
+        var _ = runtimeIds.stream()
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_INSPECTIONS, calls::kill))
+                .toList();
+    }
+
+    @Override
+    public void killAll() {
+        kill(watch.list().stream()
+                .filter(container -> "running".equals(container.getState()))
+                .map(Container::getId)
+                .toList());
+    }
+
     /** Inspects each, since a quick exit can be reported before the container's start returns. */
     private Set<ContainerKey> exitedOf(String taskArn) {
         var exited = new HashSet<ContainerKey>();

@@ -297,6 +297,16 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     @Override
+    public void kill(List<String> runtimeIds) throws IOException, InterruptedException {
+        engine.kill(runtimeIds);
+    }
+
+    @Override
+    public void killAll() throws IOException, InterruptedException {
+        engine.killAll();
+    }
+
+    @Override
     public String guardTarget(String runtimeId) {
         return engine.guardTarget(runtimeId);
     }

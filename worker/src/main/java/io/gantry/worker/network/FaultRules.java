@@ -2,8 +2,10 @@ package io.gantry.worker.network;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.worker.runtime.TaskNetworks;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders faults for a task's network namespace. Each is one nftables table, so the kernel's list of tables says which
@@ -23,37 +25,65 @@ final class FaultRules {
     }
 
     static String nftables(Blackhole fault) {
+        return nftables(fault.name(), fault, null);
+    }
+
+    static String nftables(String name, Blackhole fault, @Nullable Duration lifetime) {
         var rules = new ArrayList<String>();
         rules.add("type filter hook " + (fault.egress() ? "output" : "input") + " priority 0");
+        rules.addAll(whileActive(lifetime));
         if (fault.egress()) {
             // The task must still be able to stop the fault.
             rules.addAll(match("daddr", ENDPOINT, "accept"));
         }
         rules.addAll(match(fault.egress() ? "daddr" : "saddr", fault.exempt(), "accept"));
         rules.add((fault.tcp() ? "tcp" : "udp") + " dport " + fault.port() + " drop");
-        return table(fault.name(), chain("packets", rules));
+        return table(name, timer(lifetime) + chain("packets", rules));
     }
 
     static String nftables(Impairment fault) {
+        return table(Impairment.name(fault.id()), outgoing(fault));
+    }
+
+    /** An impairment that also drops what its peers send. */
+    static String isolation(Impairment fault) {
+        var rules = new ArrayList<String>();
+        rules.add("type filter hook prerouting priority -300");
+        rules.add("iifname != \"eth0\" accept");
+        rules.addAll(whileActive(fault.lifetime()));
+        rules.addAll(match("saddr", ENDPOINT, "accept"));
+        rules.addAll(match("saddr", fault.exempt(), "accept"));
+        rules.addAll(match("saddr", fault.peers(), "drop"));
+        return table(Impairment.name(fault.id()), outgoing(fault) + chain("incoming", rules));
+    }
+
+    /** Declares a set whose only element the kernel removes after the lifetime. */
+    private static String timer(@Nullable Duration lifetime) {
+        if (lifetime == null) {
+            return "";
+        }
+        // A timeout of 0 would mean none.
+        long millis = Math.max(10, lifetime.toMillis());
+        return "set active { type nf_proto; flags timeout; elements = { ipv4 timeout %ds%dms } }\n"
+                .formatted(millis / 1000, millis % 1000);
+    }
+
+    private static List<String> whileActive(@Nullable Duration lifetime) {
+        return lifetime == null ? List.of() : List.of("meta nfproto != @active accept");
+    }
+
+    private static String outgoing(Impairment fault) {
         var select = new ArrayList<String>();
         select.add("type filter hook postrouting priority 200");
         select.add("oifname != \"eth0\" accept");
-        String declarations = "";
-        if (fault.lifetime() != null) {
-            // A timeout of 0 would mean none.
-            long millis = Math.max(10, fault.lifetime().toMillis());
-            declarations = "set active { type nf_proto; flags timeout; elements = { ipv4 timeout %ds%dms } }\n"
-                    .formatted(millis / 1000, millis % 1000);
-            select.add("meta nfproto != @active accept");
-        }
+        select.addAll(whileActive(fault.lifetime()));
         select.addAll(match("daddr", ENDPOINT, "accept"));
         select.addAll(match("daddr", fault.exempt(), "accept"));
         if (fault.flowsPercent() < 100) {
             select.add("jhash ip daddr . th sport . th dport mod 100 >= " + fault.flowsPercent() + " accept");
         }
         select.addAll(match("daddr", fault.peers(), "goto effect"));
-        return table(
-                Impairment.name(fault.id()), declarations + chain("effect", effect(fault)) + chain("packets", select));
+        return timer(fault.lifetime()) + chain("effect", effect(fault)) + chain("packets", select);
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -32,6 +35,16 @@ public final class NamespaceFaults {
 
     public void start(Blackhole fault) throws IOException {
         nft(FaultRules.nftables(fault));
+    }
+
+    /** Starts a blackhole that the kernel ends after its lifetime. It takes the id of an {@link Impairment}. */
+    public void start(int id, Blackhole fault, Duration lifetime) throws IOException {
+        nft(FaultRules.nftables(Impairment.name(id), fault, lifetime));
+    }
+
+    /** Loses the packets to and from some peers, for a lifetime. It takes the id of an {@link Impairment}. */
+    public void isolate(int id, List<IpRange> peers, List<IpRange> exempt, Duration lifetime) throws IOException {
+        nft(FaultRules.isolation(new Impairment(id, peers, exempt, 100, Impairment.Effect.loss(100), lifetime)));
     }
 
     /** Replaces an impairment with the same id. */

@@ -307,6 +307,22 @@ public final class ProcessRuntime implements ContainerRuntime {
         work.begin(process.spec().key(), Stage.STOP, () -> process.signal("KILL"));
     }
 
+    @Override
+    public void kill(List<String> runtimeIds) throws IOException, InterruptedException {
+        for (WatchedProcess process : running.values()) {
+            if (runtimeIds.contains(process.directory().id())) {
+                process.signal("KILL");
+            }
+        }
+    }
+
+    @Override
+    public void killAll() throws IOException, InterruptedException {
+        for (WatchedProcess process : running.values()) {
+            process.signal("KILL");
+        }
+    }
+
     /** Processes have nothing in common that must be let go of. */
     @Override
     public void release(AgentAction.Release order) {}

@@ -5,6 +5,7 @@ import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.fence.Guard;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -43,6 +44,16 @@ public interface ContainerRuntime extends AutoCloseable {
     void cancel(AgentAction.Cancel order);
 
     void stop(AgentAction.Stop order);
+
+    /** Sends SIGKILL to containers, without a stop; each exit is reported as usual. Blocks. */
+    default void kill(List<String> runtimeIds) throws IOException, InterruptedException {
+        throw new IOException("This runtime cannot kill containers.");
+    }
+
+    /** Like {@link #kill}, for every container of this worker. */
+    default void killAll() throws IOException, InterruptedException {
+        throw new IOException("This runtime cannot kill containers.");
+    }
 
     /** Lets go, without an event, of what a task needed only as long as its containers ran. */
     void release(AgentAction.Release order);

@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.BalancerReportSender;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.NetworkPatchReceiver;
+import io.gantry.common.fault.DesiredFault;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.journal.JournalException;
@@ -39,6 +40,7 @@ final class AcsChannel implements Link.Handler {
     private Consumer<List<FileSystemKey>> deletions = _ -> {};
     private Consumer<List<String>> nodes = _ -> {};
     private Consumer<List<String>> images = _ -> {};
+    private Consumer<List<DesiredFault>> faults = _ -> {};
 
     /** Changes of tasks that a full disk has not taken yet, in their order. */
     private final Queue<Runnable> unsaved = new ArrayDeque<>();
@@ -76,6 +78,10 @@ final class AcsChannel implements Link.Handler {
 
     void sendImagesTo(Consumer<List<String>> receiver) {
         images = receiver;
+    }
+
+    void sendFaultsTo(Consumer<List<DesiredFault>> receiver) {
+        faults = receiver;
     }
 
     Link link() {
@@ -169,6 +175,7 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
+            case AcsMessage.GantryFaultMessage(var desired) -> faults.accept(desired);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.PerformUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.AttachTaskNetworkInterfacesMessage attach ->
@@ -192,7 +199,6 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.GantryBalancerPatchMessage _,
                     AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
-                    AcsMessage.GantryFaultMessage _,
                     AcsMessage.GantryFaultStatusMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->

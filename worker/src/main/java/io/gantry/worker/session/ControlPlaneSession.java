@@ -6,6 +6,7 @@ import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.acs.WorkerDeregistration;
 import io.gantry.common.acs.WorkerRestart;
+import io.gantry.common.fault.DesiredFault;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -251,6 +252,16 @@ public final class ControlPlaneSession {
     /** Sends the status of volumes and jobs, if there is a connection. */
     public void report(AcsMessage.GantryVolumeStatusMessage status) {
         acs.send(status);
+    }
+
+    /** Sends the status of faults, if there is a connection. */
+    public void report(AcsMessage.GantryFaultStatusMessage status) {
+        acs.send(status);
+    }
+
+    /** Where the desired faults go. */
+    public void sendFaultsTo(Consumer<List<DesiredFault>> receiver) {
+        acs.sendFaultsTo(receiver);
     }
 
     /** Sends what the proxies counted, if there is a connection. */
