@@ -56,7 +56,7 @@ final class ConvergenceExemptions {
     private static List<String> trueReasons(ClusterState state, Service service, Deployment deployment) {
         var reasons = new ArrayList<String>();
         if (deployment.stalled()) {
-            reasons.add("deployment failed: ");
+            reasons.addAll(List.of("deployment failed: ", deployment.id() + " was stopped"));
         }
         TaskDefinitionRow definition = state.taskDefinitions().get(deployment.taskDefinition());
         if (definition == null) {

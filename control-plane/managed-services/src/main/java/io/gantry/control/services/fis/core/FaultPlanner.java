@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
  * @param parameters with their defaults
  */
 public record FaultPlanner(ClusterState state, ExperimentRow row, String action, Map<String, String> parameters) {
+    private static final Pattern ZONE = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9][a-z]|[a-z]+[0-9]-az[0-9]");
     private static final List<String> EVERYWHERE = List.of("0.0.0.0/0");
 
     /** A fault without its times. */
@@ -142,16 +144,22 @@ public record FaultPlanner(ClusterState state, ExperimentRow row, String action,
 
     private List<String> sources(Task task) {
         List<Subnet> subnets = subnetsBeside(task);
-        return Parameter.split(parameters.getOrDefault("sources", "ALL")).stream()
-                .flatMap(source -> {
-                    List<String> zone = cidrs(
-                            subnets,
-                            subnet -> source.equals(subnet.availabilityZone())
-                                    || source.equals(subnet.availabilityZoneId()));
-                    return (source.equalsIgnoreCase("ALL") ? EVERYWHERE : zone.isEmpty() ? List.of(source) : zone)
-                            .stream();
-                })
-                .toList();
+        var peers = new ArrayList<String>();
+        for (String source : Parameter.split(parameters.getOrDefault("sources", "ALL"))) {
+            if (ZONE.matcher(source).matches()) {
+                peers.addAll(cidrs(
+                        subnets,
+                        subnet -> source.equals(subnet.availabilityZone())
+                                || source.equals(subnet.availabilityZoneId())));
+            } else {
+                peers.addAll(source.equalsIgnoreCase("ALL") ? EVERYWHERE : List.of(source));
+            }
+        }
+        if (peers.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "The task %s is in no VPC that has a subnet in the zones of the sources.".formatted(task.id()));
+        }
+        return peers;
     }
 
     /** As a network ACL does, it lets the traffic within a subnet pass. */

@@ -63,6 +63,10 @@ public final class RolloutBlockers {
                     + " deployment configuration. Update the minimumHealthyPercent or"
                     + " maximumPercent value and try again.");
         }
+        if (isStoppedInSilence()) {
+            found.add("is unable to start tasks, because its deployment %s was stopped. Start another deployment."
+                    .formatted(service.primary().id()));
+        }
         protectedTasks().forEach(found::add);
         long now = serviceTasks.nowMillis();
         if (isRollingOut(serviceTasks)) {
@@ -86,6 +90,14 @@ public final class RolloutBlockers {
                     .formatted(service.primary().id()));
         }
         return found;
+    }
+
+    /** A deployment that has failed by itself has an event with the cause. */
+    private boolean isStoppedInSilence() {
+        String failed = service.primary().id() + ") deployment failed";
+        return service.primary().stalled()
+                && serviceTasks.alive() < service.desiredCount()
+                && service.events().stream().noneMatch(event -> event.message().contains(failed));
     }
 
     private boolean isBlockedByConfiguration() {
