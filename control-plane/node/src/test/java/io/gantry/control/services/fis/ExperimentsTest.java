@@ -247,9 +247,9 @@ class ExperimentsTest {
         assertThat(experiment(start(ZONE, LOSE, "")).state().reason()).contains("Only the operator's account");
         assertThat(experiment(start(TASKS.formatted("ALL"), STOP, "")).state().reason())
                 .contains("empty set");
-        String foreign = "{\"resourceType\": \"aws:ecs:task\", \"selectionMode\": \"ALL\", \"resourceArns\": [\"%s\"]}";
-        assertThatThrownBy(() -> template(foreign.formatted(tasks.getFirst().taskArn()), STOP, ""))
-                .hasMessageContaining("not an ARN of this account");
+        String foreign = "{\"resourceType\": \"aws:ecs:task\", \"selectionMode\": \"ALL\", \"resourceArns\": [\"%s\"]}"
+                .formatted(tasks.getFirst().taskArn());
+        assertThatThrownBy(() -> template(foreign, STOP, "")).hasMessageContaining("not an ARN of this account");
         assertThat(faults).isEmpty();
     }
 
