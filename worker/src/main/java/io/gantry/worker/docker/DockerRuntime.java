@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -70,6 +71,10 @@ public final class DockerRuntime implements ContainerRuntime {
     private final TaskVolumes volumes;
     private final DockerCleaner cleaner;
     private final TaskCleanups cleanups = new TaskCleanups();
+
+    /** By {@link #killAll}. A busy engine lists them as running for seconds, and makes calls about them wait. */
+    private final Set<String> killed = ConcurrentHashMap.newKeySet();
+
     private final DockerWatch watch;
     private final @Nullable PodmanHealthChecks healthChecks;
     private final DockerStats stats;
@@ -319,6 +324,7 @@ public final class DockerRuntime implements ContainerRuntime {
         kill(watch.list().stream()
                 .filter(container -> "running".equals(container.getState()))
                 .map(Container::getId)
+                .filter(killed::add)
                 .toList());
     }
 
