@@ -14,7 +14,7 @@ final class Rejections {
 
     /** What an installation may have, and the offline node lacks. */
     private static final Pattern ENVIRONMENT = Pattern.compile(
-            "AlreadyExists|NotFound|NoSuch|LimitExceeded|TooMany|(?i:not (be )?found|(not|n't) exist(?! in the task definition)|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |cannot be assumed|setting |associated load balancer)");
+            "AlreadyExists|NotFound|NoSuch|LimitExceeded|TooMany|(?i:not (be )?found|(not|n't) exist(?! in the task definition)|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |cannot be assumed|setting |associated load balancer|not associated with the cluster)");
 
     /** A member that the request lacks, which the check may have left out itself. */
     private static final Pattern ABSENT = Pattern.compile("must not be null|\\((MissingParameter|MalformedXML)\\)");

@@ -68,7 +68,7 @@ public final class CertificateWrites {
                 .creates(CERTIFICATE)
                 .condition("acm:DomainNames", CertificateWrites::domainNames)
                 .rejects("CertificateAuthorityArn", "ManagedBy")
-                .restricts("KeyAlgorithm", "EC_prime256v1")
+                .restricts("KeyAlgorithm", "`EC_prime256v1`")
                 .restricts("Options.Export", "DISABLED")
                 .withoutEffect("ValidationMethod", "DomainValidationOptions", "Options");
         service.writeVoid(RenewCertificateRequest.class, this::renew).on(CERTIFICATE);

@@ -61,7 +61,7 @@ public final class TemplateApi {
         withDefinition(service.write(CreateExperimentTemplateRequest.class, TemplateApi::create)
                         .creates(TEMPLATE)
                         .idempotentBy("clientToken"))
-                .restricts("experimentOptions.accountTargeting", "single-account");
+                .restricts("experimentOptions.accountTargeting", "`single-account`");
         withDefinition(service.write(UpdateExperimentTemplateRequest.class, TemplateApi::update)
                 .on(TEMPLATE));
         service.write(
