@@ -19,6 +19,9 @@ final class Rejections {
     /** A member that the request lacks, which the check may have left out itself. */
     private static final Pattern ABSENT = Pattern.compile("must not be null|\\((MissingParameter|MalformedXML)\\)");
 
+    /** An error about a number that the check takes from the plan, and never guesses. */
+    private static final Pattern PLANNED_NUMBER = Pattern.compile("(maximum|minimumHealthy)Percent");
+
     private Rejections() {}
 
     /**
@@ -39,7 +42,9 @@ final class Rejections {
         }
         boolean unsupported = UNSUPPORTED.matcher(text).find()
                 && (exact || !MISMATCH.matcher(text).find());
-        if (unsupported || (exact && !ENVIRONMENT.matcher(text).find())) {
+        if (unsupported
+                || PLANNED_NUMBER.matcher(text).find()
+                || (exact && !ENVIRONMENT.matcher(text).find())) {
             resource.missing(text, Advice.CORRECT);
         } else if (ENVIRONMENT.matcher(text).find()) {
             resource.undecided("a new installation answers: " + text, Advice.PROVIDE);
