@@ -1,4 +1,4 @@
-# Busy processes compete with the quickstart's tasks for their CPU. Needs root.
+# Busy processes compete with the quickstart's tasks for their CPU. Needs Docker or Podman on the workers.
 name: cpu-pressure
 service: hello
 faults:

@@ -1,5 +1,5 @@
 # The service web must keep answering while its path to the service cache is bad, then cut.
-# Replace both names with services of yours that use awsvpc. Needs root.
+# Replace both names with services of yours that use awsvpc, on workers that enforce it.
 name: dependency-outage
 service: web
 faults:

@@ -1,4 +1,4 @@
-# The quickstart's tasks must get by with half of their memory. Needs root.
+# The quickstart's tasks must get by with half of their memory. Needs Docker or Podman on the workers.
 name: memory-pressure
 service: hello
 faults:

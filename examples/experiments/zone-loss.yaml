@@ -1,4 +1,4 @@
-# The zone with most tasks of the quickstart's service loses power for 15 seconds.
+# The zone with most tasks of the quickstart's service is lost for 15 seconds.
 # It passes with two tasks, and fails with one.
 name: zone-loss
 service: hello

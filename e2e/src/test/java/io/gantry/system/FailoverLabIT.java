@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
+import io.gantry.launcher.client.Finder;
 import io.gantry.launcher.lab.result.ExperimentResult;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Installation;
@@ -78,12 +79,16 @@ final class FailoverLabIT {
         ExperimentResult failed = zoneLoss(1);
         assertThat(failed.totals().errors()).as("over 5 s at 20 a second").isGreaterThan(100);
 
-        theWatchdogHealsAfterSigkill(session);
+        healEndsTheFaultOfAKilledCommand(session);
     }
 
     private ExperimentResult zoneLoss(int exitCode) throws Exception {
         Result run = gantry("chaos", "run", ZONE_LOSS, "--json");
         assertThat(run.code()).as(run.output()).isEqualTo(exitCode);
+        return resultOf(run);
+    }
+
+    static ExperimentResult resultOf(Result run) {
         return ExperimentResult.fromJson(run.output()
                 .lines()
                 .filter(line -> line.startsWith("{"))
@@ -91,15 +96,16 @@ final class FailoverLabIT {
                 .orElseThrow());
     }
 
-    private void theWatchdogHealsAfterSigkill(Session session) throws Exception {
+    private void healEndsTheFaultOfAKilledCommand(Session session) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("long.yaml"),
                 "{name: long, service: hello, faults: [{kind: lose-worker, worker: w2, at: 0s, duration: 30m}], expect: {p99: 1s}}");
-        var worker = session.installation().member("w2");
+        var finder = new Finder(session.remote().reader(), "default");
+        Await.PROCESSES.until("w2 is back", () -> finder.worker("w2").agentConnected());
         var command = new FutureTask<>(() -> gantry("chaos", "run", file.toString()));
         Thread.startVirtualThread(command);
         try {
-            Await.PROCESSES.until("w2 is killed", () -> session.supervisor().find(worker) == null || command.isDone());
+            Await.PROCESSES.until("w2 is lost", () -> !finder.worker("w2").agentConnected() || command.isDone());
         } finally {
             ProcessHandle.current()
                     .descendants()
@@ -108,9 +114,8 @@ final class FailoverLabIT {
         }
         assertThat(command.get().code()).as(command.get().output()).isEqualTo(128 + 9);
 
-        Await.PROCESSES.until("w2 runs again", () -> session.supervisor().find(worker) != null);
-        Await.PROCESSES.until(
-                "the journal is deleted",
-                () -> session.installation().layout().faults().toFile().list().length == 0);
+        assertThat(gantry("chaos", "heal").output()).containsPattern("left-over experiment EXP\\w+ stopped");
+        Await.PROCESSES.until("w2 runs again", () -> finder.worker("w2").agentConnected());
+        assertThat(gantry("chaos", "heal").output()).contains("nothing to undo");
     }
 }

@@ -144,7 +144,7 @@ class FaultInjectionIT {
     }
 
     @Test
-    void aCutCoversNewTasksAndEndsWhenTheCommandIsKilled() throws Exception {
+    void aCutCoversNewTasksAndEndsWhenTheCommandIsInterrupted() throws Exception {
         var run = experiment("cut", "{kind: cut-path, peer: back, at: 0s, duration: 20m}");
         try {
             Await.PROCESSES.until("the cut", () -> lossPercent(address("back")) == 100);
@@ -154,7 +154,7 @@ class FaultInjectionIT {
             assertThat(answers(address("back"))).isFalse();
             assertThat(run).isNotDone();
         } finally {
-            kill("cut");
+            interrupt("cut");
         }
         Await.PROCESSES.until("the cut's end", () -> answers("back"));
     }
@@ -180,7 +180,7 @@ class FaultInjectionIT {
             Await.PROCESSES.until("the delay", () -> lossPercent(back) == 100);
             assertPassed(delayed);
         } else {
-            assertThat(delayed.get().output()).contains("need the kernel module sch_netem");
+            assertThat(delayed.get().output()).contains("lacks the module sch_netem");
             assertThat(delayed.get().code()).isEqualTo(2);
         }
     }
@@ -196,7 +196,7 @@ class FaultInjectionIT {
             assertThat(memoryMib()).isLessThan(160);
             assertThat(run).isNotDone();
         } finally {
-            kill("pressure");
+            interrupt("pressure");
         }
         Await.PROCESSES.until("the pressure's end", () -> memoryMib() < 32 && stressors() == 0);
 
@@ -215,8 +215,6 @@ class FaultInjectionIT {
                 return container.exitCode() == null ? null : container;
             });
             assertThat(killed.reason()).contains("OutOfMemory");
-        } else {
-            assertThat(full.get().output()).contains("without CAP_SYS_RESOURCE");
         }
         assertPassed(full);
         Await.PROCESSES.until("the recovery", () -> stressors() == 0 && answers("back"));
@@ -257,11 +255,11 @@ class FaultInjectionIT {
         assertThat(run.get().code()).as(run.get().output()).isZero();
     }
 
-    private static void kill(String experiment) {
+    private static void interrupt(String experiment) {
         ProcessHandle.current()
                 .descendants()
                 .filter(process -> commandLine(process).contains("inject-" + experiment + ".yaml"))
-                .forEach(ProcessHandle::destroyForcibly);
+                .forEach(ProcessHandle::destroy);
     }
 
     private static String commandLine(ProcessHandle process) {

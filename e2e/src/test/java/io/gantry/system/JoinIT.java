@@ -113,13 +113,13 @@ final class JoinIT {
         assertThat(trust).isEmptyDirectory();
     }
 
-    private static String[] setUp(Host host, String arguments) {
+    static String[] setUp(Host host, String arguments) {
         List<String> all = new ArrayList<>(List.of(arguments.split(" ")));
         all.addAll(List.of("--root", host.directory.toString()));
         return Host.gantry(all.toArray(String[]::new));
     }
 
-    private static String joinCommand(String printed, String role) {
+    static String joinCommand(String printed, String role) {
         Matcher command =
                 Pattern.compile("gantry (join \\S+ --token " + role + "\\S+)").matcher(printed);
         assertThat(command.find()).as(printed).isTrue();

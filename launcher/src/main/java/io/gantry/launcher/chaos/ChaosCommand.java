@@ -1,10 +1,12 @@
 package io.gantry.launcher.chaos;
 
-import io.gantry.launcher.lab.Healer;
+import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.lab.RunCommand;
-import io.gantry.launcher.lab.WatchdogCommand;
+import io.gantry.launcher.lab.fault.FisClient;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Session;
+import io.gantry.launcher.options.ChoiceOptions;
+import io.gantry.launcher.options.EndpointOptions;
 import io.gantry.launcher.options.HomeOption;
 import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.Failure;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Inject faults under load and report their effect.",
             "",
-            "run tests your own application. With the other commands, four clients send 80 read and write calls per second to all nodes of the local installation, and retry a failed call twice on other nodes, as SDKs do. If there is no service to watch, a temporary one is created. Faults are always undone: after --for, on Ctrl-C, or by the next gantry command if this one is killed.",
+            "run tests your own application, on any installation. With the other commands, four clients send 80 read and write calls per second to all nodes of the local installation, and retry a failed call twice on other nodes, as SDKs do. If there is no service to watch, a temporary one is created. Their faults are always undone: after --for, on Ctrl-C, or by the next gantry command if this one is killed.",
             "",
             "DETECTED: the other nodes follow a new leader, or the worker is marked disconnected. RECOVERED: a write sent after the fault succeeded; for workers, their tasks run elsewhere or they are back. WRITE GAP: the longest time between two acknowledged writes. REPLACED: service tasks that were replaced. WELL AFTER: the time from the end of the fault until all nodes, workers and services are healthy.",
             "",
@@ -44,8 +46,7 @@ import picocli.CommandLine.Option;
             ChaosCommand.Partition.class,
             ChaosCommand.SlowDisks.class,
             ChaosCommand.ClockSkew.class,
-            ChaosCommand.Heal.class,
-            WatchdogCommand.class
+            ChaosCommand.Heal.class
         })
 public final class ChaosCommand implements Runnable {
     @CommandLine.Spec
@@ -169,19 +170,34 @@ public final class ChaosCommand implements Runnable {
         @Mixin
         private final HomeOption home = new HomeOption();
 
+        @Mixin
+        private final EndpointOptions endpoint = new EndpointOptions();
+
+        @Mixin
+        private final ChoiceOptions choice = new ChoiceOptions();
+
         @Override
         public Integer call() {
-            Session session = Session.open(home.layout());
-            var healing = new Healing(session);
-            Exclusive.run(home.layout(), () -> {
-                List<String> experiments = Healer.healAbandoned(session);
-                experiments.forEach(System.out::println);
-                if (!healing.isNeeded() && experiments.isEmpty()) {
-                    System.out.println("There is nothing to undo.");
-                }
-                healing.run(true).forEach(System.out::println);
-                healing.removeProbe().forEach(System.out::println);
-            });
+            var done = new ArrayList<String>();
+            Remote remote = endpoint.open(home.layout(), choice);
+            if (remote == null) {
+                Session session = Session.open(home.layout());
+                var healing = new Healing(session);
+                Exclusive.run(home.layout(), () -> {
+                    done.addAll(healing.run(true));
+                    done.forEach(System.out::println);
+                    List<String> removed = healing.removeProbe();
+                    removed.forEach(System.out::println);
+                    done.addAll(removed);
+                });
+                boolean serves = session.installation().controlPlane().stream().anyMatch(session.pages()::isReady);
+                remote = serves ? session.remote() : null;
+            }
+            List<String> experiments = remote == null ? List.of() : FisClient.stopAbandoned(choice.of(remote));
+            experiments.forEach(System.out::println);
+            if (done.isEmpty() && experiments.isEmpty()) {
+                System.out.println("There is nothing to undo.");
+            }
             return 0;
         }
     }

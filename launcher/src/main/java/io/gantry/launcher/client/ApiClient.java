@@ -55,8 +55,23 @@ public final class ApiClient {
         this.region = region;
     }
 
-    /** The prefix is null for the query protocol. */
-    private record Protocol(String signingName, @Nullable String targetPrefix) {}
+    /** JSON has a prefix, REST has a method, and the query protocol has neither. */
+    private record Protocol(
+            String signingName,
+            @Nullable String targetPrefix,
+            @Nullable String restMethod) {
+        Protocol(String signingName, @Nullable String targetPrefix) {
+            this(signingName, targetPrefix, null);
+        }
+
+        boolean isQuery() {
+            return targetPrefix == null && restMethod == null;
+        }
+
+        String method() {
+            return restMethod == null ? "POST" : restMethod;
+        }
+    }
 
     /** The API understood the request and refused it. */
     public static final class RefusedException extends RuntimeException {
@@ -82,6 +97,12 @@ public final class ApiClient {
     /** Calls an operation of CloudWatch Logs. */
     public JsonNode callLogs(String operation, Map<String, ?> request) {
         return MAPPER.readTree(askAny(LOGS, "/", operation, MAPPER.writeValueAsBytes(request)));
+    }
+
+    /** Calls an operation of Fault Injection Service. */
+    public JsonNode callFis(String method, String path, @Nullable Map<String, ?> request) {
+        byte[] body = request == null ? new byte[0] : MAPPER.writeValueAsBytes(request);
+        return MAPPER.readTree(askAny(new Protocol("fis", null, method), path, "FIS " + method + ' ' + path, body));
     }
 
     public QueryReply callEc2(String action, Map<String, String> parameters) {
@@ -225,7 +246,7 @@ public final class ApiClient {
             return null;
         }
         if (response.statusCode() != 200) {
-            RefusedException refused = protocol.targetPrefix() == null
+            RefusedException refused = protocol.isQuery()
                     ? refused(operation, QueryReply.parse(response.body()))
                     : refused(operation, response.statusCode(), response.body());
             if (refused.code().equals("ThrottlingException")) {
@@ -254,14 +275,16 @@ public final class ApiClient {
         Map<String, String> headers = new HashMap<>();
 
         headers.put("User-Agent", Origin.OPERATOR.userAgent());
-        if (protocol.targetPrefix() == null) {
+        if (protocol.isQuery()) {
             headers.put("Content-Type", "application/x-www-form-urlencoded");
+        } else if (protocol.restMethod() != null) {
+            headers.put("Content-Type", "application/json");
         } else {
             headers.put("Content-Type", "application/x-amz-json-1.1");
             headers.put("X-Amz-Target", protocol.targetPrefix() + operation);
         }
         headers.putAll(SigV4Signer.sign(
-                "POST",
+                protocol.method(),
                 uri,
                 headers,
                 body,
@@ -271,7 +294,8 @@ public final class ApiClient {
                 region,
                 protocol.signingName(),
                 Instant.now()));
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(limit).POST(BodyPublishers.ofByteArray(body));
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri).timeout(limit).method(protocol.method(), BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
         return request.build();
     }

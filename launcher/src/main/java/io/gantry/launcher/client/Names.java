@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what is meant by an ARN, an id, or the beginning of an id. */
-final class Names {
+public final class Names {
     private static final int NAMED_AT_MOST = 5;
     private static final int ID_LENGTH = 32;
 
@@ -19,7 +19,7 @@ final class Names {
      *
      * @param kind such as task, for messages
      */
-    static @Nullable String find(String kind, String given, List<String> arns) {
+    public static @Nullable String find(String kind, String given, List<String> arns) {
         String prefix = ShortText.shortName(given).toLowerCase(Locale.ROOT);
         List<String> found = arns.stream()
                 .filter(arn -> ShortText.shortName(arn).startsWith(prefix))

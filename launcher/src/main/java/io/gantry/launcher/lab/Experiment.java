@@ -1,7 +1,7 @@
 package io.gantry.launcher.lab;
 
 import io.gantry.launcher.lab.fault.Fault;
-import io.gantry.launcher.lab.fault.FaultKind;
+import io.gantry.launcher.lab.kinds.FaultKind;
 import io.gantry.launcher.lab.load.Load;
 import java.net.URI;
 import java.time.Duration;
@@ -27,7 +27,7 @@ record Experiment(
         List<Scheduled> faults,
         Map<Measure, Double> limits) {
 
-    /** A fault and its time; the duration is zero for a kind that has none. */
+    /** A fault and its time; the duration is zero for a fault that happens in an instant. */
     record Scheduled(FaultKind kind, Fault fault, Duration at, Duration duration) {
         Duration end() {
             return at.plus(duration);

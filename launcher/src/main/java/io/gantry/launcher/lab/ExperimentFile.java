@@ -5,8 +5,9 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.config.TextFile;
 import io.gantry.launcher.lab.Experiment.Scheduled;
 import io.gantry.launcher.lab.fault.Fault;
-import io.gantry.launcher.lab.fault.FaultKind;
 import io.gantry.launcher.lab.file.Fields;
+import io.gantry.launcher.lab.kinds.FaultKind;
+import io.gantry.launcher.lab.kinds.FisTemplate;
 import io.gantry.launcher.lab.load.Load;
 import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.Failure;
@@ -22,6 +23,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +43,10 @@ final class ExperimentFile {
 
     private ExperimentFile() {}
 
-    static Experiment read(Path file) {
+    /** {@code templates} tells how long a FIS template takes. */
+    static Experiment read(Path file, Function<FisTemplate, Duration> templates) {
         try {
-            return parse(file.toString(), TextFile.read(file));
+            return parse(file.toString(), TextFile.read(file), templates);
         } catch (NoSuchFileException missing) {
             throw new Failure("There is no file %s.".formatted(file), missing);
         } catch (MalformedTextException malformed) {
@@ -53,7 +56,7 @@ final class ExperimentFile {
         }
     }
 
-    static Experiment parse(String source, String text) {
+    static Experiment parse(String source, String text, Function<FisTemplate, Duration> templates) {
         Fields root = Fields.parse(source, text);
         String name = root.text("name");
         String cluster = root.text("cluster");
@@ -78,7 +81,7 @@ final class ExperimentFile {
             throw root.invalid("faults", "must list 1 to %d faults".formatted(MAX_FAULTS));
         }
         List<Scheduled> faults = faultFields.stream()
-                .map(ExperimentFile::fault)
+                .map(fields -> fault(fields, templates))
                 .sorted(Comparator.comparing(Scheduled::at))
                 .toList();
         Map<Measure, Double> limits = limits(expect);
@@ -97,9 +100,9 @@ final class ExperimentFile {
                 limits);
     }
 
-    private static Scheduled fault(Fields fields) {
+    private static Scheduled fault(Fields fields, Function<FisTemplate, Duration> templates) {
         String name = fields.required("kind", fields.text("kind"));
-        FaultKind kind = FaultKinds.ALL.stream()
+        FaultKind kind = FaultKind.ALL.stream()
                 .filter(each -> each.name().equalsIgnoreCase(name))
                 .findFirst()
                 .orElseThrow(() -> fields.invalid("kind", "must be one of %s, not '%s'".formatted(kindNames(), name)));
@@ -107,13 +110,19 @@ final class ExperimentFile {
         Duration duration = kind.hasDuration()
                 ? fields.duration("duration", Fault.MIN_DURATION, Fault.MAX_DURATION)
                 : Duration.ZERO;
-        Fault fault = kind.parse(fields);
+        Fault fault = kind.parser().apply(fields);
         fields.rejectUnknownKeys();
-        return new Scheduled(kind, fault, at, fields.required("duration", duration));
+        return new Scheduled(
+                kind,
+                fault,
+                at,
+                fault instanceof FisTemplate template
+                        ? templates.apply(template)
+                        : fields.required("duration", duration));
     }
 
     private static String kindNames() {
-        return FaultKinds.ALL.stream().map(FaultKind::name).collect(Collectors.joining(", "));
+        return FaultKind.ALL.stream().map(FaultKind::name).collect(Collectors.joining(", "));
     }
 
     private static Map<Measure, Double> limits(Fields expect) {

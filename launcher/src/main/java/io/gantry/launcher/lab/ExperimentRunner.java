@@ -4,7 +4,7 @@ import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.lab.Evaluation.Injected;
 import io.gantry.launcher.lab.Experiment.Scheduled;
 import io.gantry.launcher.lab.fault.Environment;
-import io.gantry.launcher.lab.journal.Journal;
+import io.gantry.launcher.lab.fault.Fault;
 import io.gantry.launcher.lab.load.LoadClient;
 import io.gantry.launcher.lab.load.Recording;
 import io.gantry.launcher.lab.load.Stopwatch;
@@ -22,27 +22,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.Service;
 
 /** Checks that an experiment can run, then runs its load and its faults. */
-record ExperimentRunner(
-        Experiment experiment, Environment environment, Journal journal, Healer healer, PrintStream progress) {
+record ExperimentRunner(Experiment experiment, Environment environment, PrintStream progress) {
     private static final Duration STEADY_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_DEFAULT_SERVICES = 10;
 
-    /** {@code beforeLoad} runs once everything is validated. */
-    ExperimentResult run(Runnable beforeLoad) throws InterruptedException {
+    ExperimentResult run() throws InterruptedException {
         var counter = new TaskCounter(environment, services());
         awaitDesiredCounts(counter);
         experiment.faults().forEach(this::validate);
@@ -51,7 +45,7 @@ record ExperimentRunner(
                 : URI.create(BalancerUrl.of(environment, environment.serviceOr(null)) + experiment.path());
         try (var client = new LoadClient(url, experiment.load())) {
             awaitAnswer(client, url);
-            beforeLoad.run();
+
             client.warmUp();
             progress.printf(
                     "%s: %d requests a second to %s for %d s%n",
@@ -106,7 +100,7 @@ record ExperimentRunner(
 
     private void validate(Scheduled scheduled) {
         try {
-            scheduled.fault().validate(environment);
+            scheduled.fault().validate(environment, scheduled.duration());
         } catch (Failure | ApiClient.RefusedException failed) {
             throw about(scheduled, failed);
         }
@@ -126,7 +120,7 @@ record ExperimentRunner(
             Future<TaskSeries> tasks =
                     threads.submit(() -> counter.sample(clock, experiment.load().seconds()));
             var faults = new ExecutorCompletionService<Injected>(threads);
-            IntStream.range(0, count).forEach(index -> faults.submit(() -> inject(index, clock)));
+            experiment.faults().forEach(scheduled -> faults.submit(() -> inject(scheduled, clock)));
             try {
                 var injected = new ArrayList<Injected>();
                 while (injected.size() < count) {
@@ -142,41 +136,24 @@ record ExperimentRunner(
         }
     }
 
-    private Injected inject(int index, Stopwatch clock) {
-        Scheduled scheduled = experiment.faults().get(index);
+    private Injected inject(Scheduled scheduled, Stopwatch clock) {
         String kind = scheduled.kind().name();
         clock.sleepUntil(scheduled.at());
-        // A fault starts with its first change, not while it chooses its targets.
-        var firstChange = new CompletableFuture<Double>();
-        List<String> targets;
         try {
-            targets = scheduled.fault().start(environment, scheduled.duration(), values -> {
-                journal.add(new Journal.Entry(
-                        index,
-                        kind,
-                        environment.remote().region(),
-                        environment.cluster(),
-                        System.currentTimeMillis() + scheduled.duration().toMillis(),
-                        values));
-                firstChange.complete(clock.seconds());
-            });
-        } catch (CompletionException failed) {
-            throw about(scheduled, Objects.requireNonNullElse(failed.getCause(), failed));
+            Fault.Injection fault = scheduled.fault().start(environment, scheduled.duration());
+            double start = clock.secondsAt(fault.startNanos());
+            if (clock.seconds() >= experiment.load().seconds()) {
+                throw new Failure("It started after the load had ended.");
+            }
+            progress.printf("%6.1f s  %s: %s%n", start, kind, TerminalText.line(String.join(", ", fault.targets())));
+            double end = clock.secondsAt(fault.end().getAsLong());
+            if (scheduled.duration().isZero()) {
+                return new Injected(kind, fault.targets(), start, start);
+            }
+            progress.printf("%6.1f s  %s ended%n", end, kind);
+            return new Injected(kind, fault.targets(), start, end);
         } catch (Failure | ApiClient.RefusedException failed) {
             throw about(scheduled, failed);
         }
-        double start = firstChange.getNow(clock.seconds());
-        if (start >= experiment.load().seconds()) {
-            throw about(scheduled, new Failure("It started after the load had ended."));
-        }
-        progress.printf("%6.1f s  %s: %s%n", start, kind, TerminalText.line(String.join(", ", targets)));
-        clock.sleepUntil(scheduled.duration().plusMillis(Math.round(start * 1_000)));
-        journal.heal(entry -> entry.fault() == index, healer);
-        if (!scheduled.kind().hasDuration()) {
-            return new Injected(kind, targets, start, start);
-        }
-        double end = clock.seconds();
-        progress.printf("%6.1f s  %s ended%n", end, kind);
-        return new Injected(kind, targets, start, end);
     }
 }

@@ -1,8 +1,9 @@
 package io.gantry.launcher.lab;
 
 import io.gantry.launcher.client.Explanation;
+import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.lab.fault.Environment;
-import io.gantry.launcher.lab.journal.Journal;
+import io.gantry.launcher.lab.fault.FisClient;
 import io.gantry.launcher.lab.report.Reports;
 import io.gantry.launcher.lab.result.ExperimentResult;
 import io.gantry.launcher.options.RemoteOptions;
@@ -63,29 +64,22 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     private ExperimentResult run() throws InterruptedException {
-        Experiment experiment = ExperimentFile.read(file);
+        Experiment experiment = ExperimentFile.read(file, template -> template.duration(remote.open()));
         Path html = reportFile(experiment);
         PrintStream progress = json ? System.err : System.out;
         CommandLine.ParseResult options = spec.commandLine().getParseResult();
         String cluster = options.hasMatchedOption("--cluster") || experiment.cluster() == null
                 ? remote.cluster()
                 : experiment.cluster();
-        Healer healer = Healer.open(remote);
-        if (healer.local() != null) {
-            Healer.healAbandoned(healer.local()).forEach(progress::println);
-        }
-        var environment = new Environment(healer.remote(), cluster, experiment.service(), healer.local());
-        Journal journal = Journal.create(
-                healer.local() == null
-                        ? Path.of(System.getProperty("java.io.tmpdir"))
-                        : remote.layout().faults());
-        ExperimentResult result;
-        try {
-            result = new ExperimentRunner(experiment, environment, journal, healer, progress)
-                    .run(() -> WatchdogCommand.start(journal, options));
-        } finally {
-            journal.close(healer);
-        }
+        Remote installation = remote.open();
+        FisClient.stopAbandoned(installation).forEach(progress::println);
+        var fis = new FisClient(installation, experiment.name());
+        var environment = new Environment(installation, cluster, experiment.service(), fis);
+        // Stops the faults after a signal, and after an error while other faults run.
+        Thread abort = Thread.ofPlatform().name("stop-faults").unstarted(fis::abort);
+        Runtime.getRuntime().addShutdownHook(abort);
+        ExperimentResult result = new ExperimentRunner(experiment, environment, progress).run();
+        Runtime.getRuntime().removeShutdownHook(abort);
         System.out.print(json ? TerminalText.lines(result.toJson()) + '\n' : Summary.of(result));
         Reports.store(result, environment.remote().api(), System.err);
         try {

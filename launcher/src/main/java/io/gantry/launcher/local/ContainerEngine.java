@@ -20,13 +20,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -172,34 +168,6 @@ public final class ContainerEngine implements AutoCloseable {
                 .withShowAll(true)
                 .withLabelFilter(Map.of(AGENT_LABEL, agentId))
                 .exec();
-    }
-
-    /** The process that has the number of the container's main process; null unless it runs. */
-    public @Nullable ProcessId process(String id) {
-        try {
-            Long pid = client.inspectContainerCmd(id).exec().getState().getPidLong();
-            return pid == null ? null : ProcessId.of(pid);
-        } catch (NotFoundException removed) {
-            return null;
-        }
-    }
-
-    /** Sends SIGKILL to all of the containers at once. */
-    void kill(Collection<String> ids) {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            ids.stream()
-                    .map(id -> CompletableFuture.runAsync(() -> kill(id), threads))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
-    }
-
-    private void kill(String id) {
-        try {
-            client.killContainerCmd(id).exec();
-        } catch (NotFoundException | ConflictException _) {
-            // It has stopped already.
-        }
     }
 
     void stop(Container container, Duration limit) {

@@ -101,7 +101,7 @@ public final class Leftovers {
         return writing(1).size();
     }
 
-    List<String> runningIn(ContainerEngine engine) {
+    private List<String> runningIn(ContainerEngine engine) {
         return agents().stream()
                 .flatMap(agent -> engine.ofAgent(agent).stream())
                 .filter(container -> "running".equals(container.getState()))

@@ -24,17 +24,6 @@ public record ProcessId(long pid, long startTicks) {
         return new ProcessId(pid, Long.parseLong(fields[START_TIME]));
     }
 
-    /** The process of which a file holds a copy of {@code /proc/PID/stat}, if it is readable. */
-    static @Nullable ProcessId fromStat(Path copy) {
-        try {
-            String line = Files.readString(copy);
-            String[] fields = fields(line);
-            return fields == null ? null : parse(line.substring(0, line.indexOf(' ') + 1) + fields[START_TIME]);
-        } catch (IOException absent) {
-            return null;
-        }
-    }
-
     private static String @Nullable [] stat(long pid) {
         try {
             return fields(Files.readString(Path.of("/proc/" + pid + "/stat")));

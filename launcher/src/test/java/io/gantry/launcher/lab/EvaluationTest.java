@@ -21,7 +21,7 @@ class EvaluationTest {
     private static final Experiment EXPERIMENT = ExperimentFile.parse("e", """
                     {name: e, service: web, duration: 20s, load: {rate: 10}, faults: [{kind: kill-task}],
                      expect: {error-rate: 10%, p99: 198ms, time-to-recover: 2s, time-to-desired-count: 3s}}
-                    """);
+                    """, _ -> Duration.ZERO);
     private static final Injected FIRST = new Injected("a", List.of(), 2, 6);
 
     private static ExperimentResult result(IntPredicate requestFails, IntPredicate taskMissing, Injected... faults) {

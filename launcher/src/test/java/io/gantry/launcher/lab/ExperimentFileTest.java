@@ -37,9 +37,21 @@ class ExperimentFileTest {
               time-to-recover: 500ms
             """;
 
+    private static Experiment parse(String source, String text) {
+        return ExperimentFile.parse(source, text, _ -> Duration.ofMinutes(1));
+    }
+
+    @Test
+    void theLoadOutlastsATemplate() {
+        String file = FILE.replace("kind: kill-task", "kind: fis-template\n    template: EXT1");
+        assertThat(parse("e", file).load().seconds()).isEqualTo(2 + 60 + 20);
+        assertThatThrownBy(() -> parse("e", file.replace("EXT1", "../x")))
+                .hasMessageContaining("line 11: template must be the id");
+    }
+
     @Test
     void readsAllValuesAndSortsTheFaults() {
-        Experiment experiment = ExperimentFile.parse("e.yaml", FILE);
+        Experiment experiment = parse("e.yaml", FILE);
 
         assertThat(experiment.load()).isEqualTo(new Load(50, Duration.ofSeconds(1), 45, false));
         assertThat(experiment.faults().stream()
@@ -51,7 +63,7 @@ class ExperimentFileTest {
 
     @Test
     void readsJsonAndRunsLongEnoughForTheRecovery() {
-        Experiment experiment = ExperimentFile.parse("e.json", """
+        Experiment experiment = parse("e.json", """
                         {"name": "a", "url": "HTTP://localhost:8080", "faults": [{"kind": "kill-task"}],
                          "expect": {"timeToDesiredCount": "1m", "error_rate": 0}}
                         """);
@@ -85,23 +97,25 @@ class ExperimentFileTest {
             p99: 1.5s       | p95: 1s          | line 14: p95 is not a known key
             """)
     void namesTheLineAndTheCause(String good, String bad, String message) {
-        assertThatThrownBy(() -> ExperimentFile.parse("e.yaml", FILE.replace(good, bad)))
+        assertThatThrownBy(() -> parse("e.yaml", FILE.replace(good, bad)))
                 .isInstanceOf(Failure.class)
                 .hasMessageStartingWith("e.yaml, " + message);
     }
 
     @Test
     void rejectsALoadThatIsTooShortOrTooLarge() {
-        assertThatThrownBy(() -> ExperimentFile.parse("e", FILE + "duration: 25s"))
+        assertThatThrownBy(() -> parse("e", FILE + "duration: 25s"))
                 .hasMessageContaining("line 16: duration must be at least 26 s");
-        assertThatThrownBy(() -> ExperimentFile.parse("e", FILE.replace("rate: 50", "rate: 300") + "duration: 1h"))
+        assertThatThrownBy(() -> parse("e", FILE.replace("rate: 50", "rate: 300") + "duration: 1h"))
                 .hasMessageContaining("must not exceed 1000000 requests");
     }
 
     @Test
     void theExamplesAreValid() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("../examples/experiments"))) {
-            assertThat(files.map(file -> ExperimentFile.read(file).name())).contains("zone-loss", "kill-task", "spot");
+            assertThat(files.map(file ->
+                            ExperimentFile.read(file, _ -> Duration.ZERO).name()))
+                    .contains("zone-loss", "kill-task", "spot");
         }
     }
 
@@ -119,7 +133,7 @@ class ExperimentFileTest {
                         at, at + random.nextInt(4), String.valueOf(alphabet.charAt(random.nextInt(alphabet.length()))));
             }
             try {
-                Experiment experiment = ExperimentFile.parse("e.yaml", text.toString());
+                Experiment experiment = parse("e.yaml", text.toString());
                 assertThat(experiment.load().requests()).as("seed %d", seed).isBetween(1, 1_000_000);
                 assertThat(experiment.faults())
                         .allMatch(fault ->

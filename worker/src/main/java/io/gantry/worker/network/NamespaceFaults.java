@@ -19,11 +19,6 @@ public final class NamespaceFaults {
         shell = new Shell(namespace);
     }
 
-    /** Whether the task's interface has this address, which it lacks if awsvpc is emulated. */
-    public boolean hasAddress(String address) throws IOException {
-        return shell.list("addr show").findValuesAsString("local").contains(address);
-    }
-
     /** The names of the faults that were started and not stopped. */
     public Set<String> running() throws IOException {
         return shell.run("", "nft", "list", "tables")

@@ -1,31 +1,27 @@
 package io.gantry.launcher.lab.fault;
 
 import io.gantry.launcher.client.Remote;
-import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Failure;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /**
  * Where an experiment runs.
  *
  * @param service the experiment's service, which is the default target of faults
- * @param local null unless the installation is on this machine
  * @param killedTasks ARNs; ECS reports the tasks of a dead worker as running for a while
  */
 public record Environment(
-        Remote remote,
-        String cluster,
-        @Nullable String service,
-        @Nullable Session local,
-        Set<String> killedTasks) {
-    public Environment(Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
-        this(remote, cluster, service, local, ConcurrentHashMap.newKeySet());
+        Remote remote, String cluster, @Nullable String service, FisClient fis, Set<String> killedTasks) {
+    public Environment(Remote remote, String cluster, @Nullable String service, FisClient fis) {
+        this(remote, cluster, service, fis, ConcurrentHashMap.newKeySet());
     }
 
     /** Adds to {@code killedTasks}, except the tasks whose containers may restart in place. */
@@ -67,11 +63,12 @@ public record Environment(
         return tasks;
     }
 
-    /** The installation of this machine, for faults that the API cannot inject. */
-    public Session requireLocal() {
-        if (local == null) {
-            throw new Failure("This fault needs the workers on this machine, in an installation of \"gantry up\".");
+    /** A service as the target of a FIS action. */
+    public Map<String, Object> target(String serviceName) {
+        Service found = remote.reader().service(cluster, serviceName);
+        if (found == null) {
+            throw new Failure("There is no service %s in cluster %s.".formatted(serviceName, cluster));
         }
-        return local;
+        return FisAction.byArn("gantry:ecs:service", List.of(found.serviceArn()));
     }
 }

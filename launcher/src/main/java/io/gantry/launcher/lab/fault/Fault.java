@@ -2,8 +2,7 @@ package io.gantry.launcher.lab.fault;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** One fault of an experiment. Its methods throw a {@code Failure} that names the cause. */
 public interface Fault {
@@ -12,19 +11,22 @@ public interface Fault {
     /** Also of a whole experiment. */
     Duration MAX_DURATION = Duration.ofHours(1);
 
+    /**
+     * A fault that has begun. Times are those of {@link System#nanoTime}.
+     *
+     * @param targets for the report
+     * @param end waits for the fault's end, and returns its time
+     */
+    record Injection(List<String> targets, long startNanos, LongSupplier end) {}
+
     /** The services that the fault names. Their tasks are counted, like the experiment's. */
     default List<String> services() {
         return List.of();
     }
 
     /** Checks that the fault can be injected. Runs before the load and before any fault. */
-    void validate(Environment environment);
+    void validate(Environment environment, Duration duration);
 
-    /**
-     * Chooses the targets and injects the fault.
-     *
-     * @param journal takes what {@link FaultKind#heal} needs, before each change is made
-     * @return the targets, for the report
-     */
-    List<String> start(Environment environment, Duration duration, Consumer<Map<String, String>> journal);
+    /** Chooses the targets, and returns once the fault is injected. */
+    Injection start(Environment environment, Duration duration);
 }

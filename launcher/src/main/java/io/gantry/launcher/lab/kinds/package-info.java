@@ -1,4 +1,4 @@
-/** Faults that end tasks: a kill, the loss of a worker or zone, a spot interruption. */
+/** The kinds of faults in an experiment file, and the FIS actions that they become. */
 @NullMarked
 package io.gantry.launcher.lab.kinds;
 

@@ -13,7 +13,12 @@ public final class Stopwatch {
 
     /** Rounded down to milliseconds. */
     public double seconds() {
-        return elapsed().toMillis() / 1_000.0;
+        return secondsAt(System.nanoTime());
+    }
+
+    /** The same for a time of {@link System#nanoTime}. */
+    public double secondsAt(long nanos) {
+        return Duration.ofNanos(nanos - startNanos).toMillis() / 1_000.0;
     }
 
     public void sleepUntil(Duration time) {
