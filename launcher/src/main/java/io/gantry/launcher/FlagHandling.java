@@ -9,7 +9,7 @@ import picocli.CommandLine.ParseResult;
 final class FlagHandling {
     /** Shared flags that mean nothing to these commands. Scripts may pass them. */
     static final Pattern WITHOUT_EFFECT = Pattern.compile(
-            "gantry ((audit|console|waivers|dns-records|transfer-leadership|backup create|snapshot save|chaos watchdog"
+            "gantry ((audit|console|waivers|dns-records|transfer-leadership|backup create|snapshot save"
                     + "|(keys|members|tls|token) \\S+|workers (keys|revoke)|faults (list|remove)) --cluster"
                     + "|bench (failover|metrics) --runs"
                     + "|bench (placement|footprint|failover|start|logs|metrics|registry|snapshot|stack|autoscale|function) --seconds)");

@@ -61,6 +61,12 @@ public record FaultSpec(
     /** The worker's tasks and data plane are killed, and it is silent until the fault ends. */
     public record WorkerLoss() {}
 
+    /** Whether it is a network fault that matches no packet. */
+    public boolean lacksPeers() {
+        return (degradation != null && degradation.peers().isEmpty())
+                || (isolation != null && isolation.peers().isEmpty());
+    }
+
     public static FaultSpec of(Stress stress) {
         return new FaultSpec(stress, null, null, null, null, null);
     }

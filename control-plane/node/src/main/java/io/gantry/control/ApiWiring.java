@@ -191,7 +191,10 @@ final class ApiWiring {
         upgrades.put(
                 AcsMessage.GantryFaultMessage.QUERY_PATH,
                 new FaultQueryEndpoint(
-                        new AgentSockets(vertx, authentication, authorizer, virtualThreads), raft, node.clock));
+                        new AgentSockets(vertx, authentication, authorizer, virtualThreads),
+                        raft,
+                        node.commands,
+                        node.clock));
         upgrades.put(
                 "/tcs/ws",
                 new TcsEndpoint(

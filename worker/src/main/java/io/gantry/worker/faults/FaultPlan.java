@@ -20,6 +20,9 @@ final class FaultPlan {
     /** The lower ids are left to a task's own fault injection. */
     private static final int MIN_SLOT = 0x100;
 
+    /** Their processes are outside the task's limit of processes. */
+    private static final int MAX_STRESSES_PER_TASK = 4;
+
     private FaultPlan() {}
 
     /** The next step for one fault. */
@@ -72,6 +75,10 @@ final class FaultPlan {
                     fault = fault.with(
                             State.FAILED,
                             "Another fault already delays or throttles the task's packets to these peers.");
+                } else if (order.spec().stress() != null
+                        && stresses(merged.values(), order, now) >= MAX_STRESSES_PER_TASK) {
+                    fault = fault.with(
+                            State.FAILED, "A task can have %d loads at a time.".formatted(MAX_STRESSES_PER_TASK));
                 }
             }
             // Only 0 counts in a later message, so that the clocks of the nodes do not matter.
@@ -81,6 +88,13 @@ final class FaultPlan {
         }
         merged.replaceAll((_, fault) -> fault.listed() ? fault : fault.endingBy(now));
         return merged;
+    }
+
+    private static long stresses(Collection<Fault> faults, DesiredFault order, long now) {
+        return faults.stream()
+                .filter(other -> other.spec().stress() != null && !other.isOver() && now < other.deadline())
+                .filter(other -> Objects.equals(order.taskArn(), other.taskArn()))
+                .count();
     }
 
     /** A packet can wait in only one queue, so one of the two faults would have no effect. */

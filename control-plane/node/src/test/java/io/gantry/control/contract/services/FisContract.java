@@ -25,6 +25,8 @@ final class FisContract extends ServiceContract<FisClient> {
         write(c -> c.createExperimentTemplate(
                         waiting().toBuilder().tags(Map.of("team", "a")).build()))
                 .creates(template, arn("experiment-template/*"))
+                .needs("fis:CreateExperimentTemplate", () -> arn("action/aws:fis:wait"))
+                .needs("fis:CreateExperimentTemplate", () -> arn("action/aws:network:disrupt-connectivity"))
                 .needs("iam:PassRole", this::role);
         write(c -> c.updateExperimentTemplate(
                         r -> r.id(template.name()).description("changed").roleArn(role())))

@@ -10,6 +10,7 @@ import io.gantry.common.fault.FaultSpec;
 import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.fault.FaultStatus.State;
 import io.gantry.control.TestNode;
+import io.gantry.control.TestUsers;
 import io.gantry.control.services.cloudformation.Stacks;
 import io.gantry.control.services.ecs.agent.FakeTaskWorker;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
@@ -237,6 +238,17 @@ class ExperimentsTest {
         assertThat(experiment(start(ZONE, LOSE, "")).state().reason()).contains("gantry:LoseWorker");
         start(TASKS.formatted("ALL"), STRESS, "");
         assertThat(faults).hasSize(4);
+    }
+
+    @Test
+    void aPolicyCanDenyOneAction() {
+        fis = node.client(
+                FisClient.builder(),
+                TestNode.REGION,
+                TestUsers.denied(node, "fis:*", "arn:aws:fis:*:*:action/aws:ecs:stop-task"));
+        template(TASKS.formatted("ALL"), STRESS, "");
+        assertThatThrownBy(() -> template(TASKS.formatted("ALL"), STOP, ""))
+                .hasMessageContaining("action/aws:ecs:stop-task");
     }
 
     @Test

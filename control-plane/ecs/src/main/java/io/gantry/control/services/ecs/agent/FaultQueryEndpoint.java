@@ -1,16 +1,20 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.http.HttpServer;
+import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.WorkerFaults;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,9 +25,11 @@ public final class FaultQueryEndpoint implements HttpServer.Upgrade {
 
     private final AgentSockets sockets;
     private final Replica replica;
+    private final CommandLog commands;
     private final Clock clock;
 
-    public FaultQueryEndpoint(AgentSockets sockets, Replica replica, Clock clock) {
+    public FaultQueryEndpoint(AgentSockets sockets, Replica replica, CommandLog commands, Clock clock) {
+        this.commands = commands;
         this.sockets = sockets;
         this.replica = replica;
         this.clock = clock;
@@ -41,9 +47,19 @@ public final class FaultQueryEndpoint implements HttpServer.Upgrade {
         replica.catchUp().join();
         State root = replica.state();
         AccountRegion region = AgentSockets.namespace(replica, agent).join();
-        return (root.isHome(region) ? root.everywhere() : Stream.of(root.in(region)))
-                .flatMap(state -> WorkerFaults.of(state, worker))
-                .anyMatch(fault -> fault.id().equals(id) && fault.isWanted(clock.nowMillis()));
+        var active = new FaultStatus(id, FaultStatus.State.ACTIVE, null);
+        for (State state : (root.isHome(region) ? root.everywhere() : Stream.of(root.in(region))).toList()) {
+            WorkerFaults.Row fault = state.get(WorkerFaults.TABLE, id);
+            if (fault != null && fault.worker().equals(worker)) {
+                // The question proves that the worker is silent, in case its only report was lost.
+                if (fault.status() == null) {
+                    var _ = commands.submit(new Command.Within(
+                            RegionChange.regionOf(state), new WorkerFaults.ReportFaults(worker, List.of(active))));
+                }
+                return fault.isWanted(clock.nowMillis());
+            }
+        }
+        return false;
     }
 
     private static void answer(boolean wanted, ServerWebSocket socket) {

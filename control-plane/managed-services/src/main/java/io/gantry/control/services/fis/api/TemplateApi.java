@@ -10,6 +10,7 @@ import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.Paging;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ecs.core.state.WorkerFaults;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
@@ -85,7 +86,19 @@ public final class TemplateApi {
     private static Operation<?> withDefinition(Operation<?> operation) {
         return operation
                 .passesRoles(FisState.SERVICE_PRINCIPAL)
+                .alsoNeeds(TemplateApi::onActions)
                 .rejects("logConfiguration.s3Configuration", "experimentReportConfiguration");
+    }
+
+    /** So that a policy can allow or deny single actions. */
+    private static List<Permission> onActions(Scope scope, SdkPojo request) {
+        return SdkJson.of(request)
+                .path("actions")
+                .valueStream()
+                .map(action -> scope.on(
+                        scope.arn("fis", "action/" + action.path("actionId").asString(""))))
+                .distinct()
+                .toList();
     }
 
     /** An id in AWS's form. */

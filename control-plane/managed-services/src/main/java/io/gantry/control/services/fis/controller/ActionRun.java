@@ -264,6 +264,11 @@ record ActionRun(RegionAccess access, ExperimentRow row, String name, long leade
                             .map(planned -> order(state, planned, now))
                             .filter(fault -> !fault.spec().equals(ordered.get(fault.id())))
                             .toList();
+            if (faults.isEmpty()
+                    && changed.stream().anyMatch(fault -> fault.spec().lacksPeers())) {
+                return ActionProgress.failed(
+                        "The fault would have no effect, because the tasks have no peers to lose.");
+            }
             if (!changed.isEmpty()) {
                 access.commit(new WorkerFaults.OrderFaults(changed));
                 faults = faults();
@@ -297,8 +302,11 @@ record ActionRun(RegionAccess access, ExperimentRow row, String name, long leade
         if (type() == ActionType.DRAIN || type() == ActionType.INTERRUPT_WORKER) {
             for (String arn : subjects()) {
                 Worker worker = worker(arn);
-                // A drain that the operator has begun meanwhile stays.
-                if (worker != null && worker.status() == Worker.Status.DRAINING && worker.drain() == null) {
+                // A drain or an interruption that has begun meanwhile stays.
+                if (worker != null
+                        && worker.status() == Worker.Status.DRAINING
+                        && worker.drain() == null
+                        && (type() != ActionType.DRAIN || worker.interruptAtMillis() == 0)) {
                     setStatus(
                             new ServiceRoles(FisState.SERVICE_PRINCIPAL).ofAccount(regionOf(arn)),
                             arn,

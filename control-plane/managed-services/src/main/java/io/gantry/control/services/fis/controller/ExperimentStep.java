@@ -19,10 +19,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmType;
 import software.amazon.awssdk.services.cloudwatch.model.DescribeAlarmsRequest;
@@ -35,17 +39,42 @@ import software.amazon.awssdk.services.fis.model.ExperimentStatus;
 import software.amazon.awssdk.services.fis.model.ExperimentStopCondition;
 
 /** Advances the unfinished experiments of one account and region, off the leader's loop. */
-public record ExperimentStep(Authorizer authorizer, long leaderSinceMillis) implements RegionLoop.Step {
+public final class ExperimentStep implements RegionLoop.Step {
+    private static final Logger log = LoggerFactory.getLogger(ExperimentStep.class);
     private static final Duration RETENTION = Duration.ofDays(120);
 
+    private final Authorizer authorizer;
+    private final long leaderSinceMillis;
+    private final Set<String> busy = ConcurrentHashMap.newKeySet();
+
+    public ExperimentStep(Authorizer authorizer, long leaderSinceMillis) {
+        this.authorizer = authorizer;
+        this.leaderSinceMillis = leaderSinceMillis;
+    }
+
+    /** Does not wait, so that the calls of one experiment do not delay the stop of another. */
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         var access = new RegionAccess(scope, authorizer);
-        return CompletableFuture.allOf(FisState.UNFINISHED
+        FisState.UNFINISHED
                 .all(scope.state())
-                .map(row -> CompletableFuture.runAsync(
-                        () -> run(access, row.id()), scope.node().storage().executor()))
-                .toArray(CompletableFuture<?>[]::new));
+                .map(Resource::id)
+                .filter(busy::add)
+                .forEach(id -> {
+                    var _ = CompletableFuture.runAsync(
+                                    () -> run(access, id),
+                                    scope.node().storage().executor())
+                            .whenComplete((_, failure) -> {
+                                busy.remove(id);
+                                if (failure != null) {
+                                    log.atWarn()
+                                            .addKeyValue("experiment", id)
+                                            .addKeyValue("error", failure.getMessage())
+                                            .log("a step of an experiment failed");
+                                }
+                            });
+                });
+        return CompletableFuture.completedFuture(Boolean.TRUE);
     }
 
     /** Stores each change before the next step acts on it. */
@@ -81,12 +110,11 @@ public record ExperimentStep(Authorizer authorizer, long leaderSinceMillis) impl
         }
         for (String name : stored.active()) {
             var action = new ActionRun(access, row, name, leaderSinceMillis);
-            ActionProgress progress = row.status() == ExperimentStatus.STOPPING
-                    ? action.end()
-                    : attempt(action::advance, ActionProgress::failed);
+            ActionProgress progress = attempt(
+                    row.status() == ExperimentStatus.STOPPING ? action::end : action::advance, ActionProgress::failed);
             if (progress.status() == ExperimentActionStatus.FAILED) {
                 // Its other faults end when the experiment's are deleted, at the latest.
-                action.end();
+                attempt(action::end, ActionProgress::failed);
             }
             row = row.with(name, progress, now);
         }

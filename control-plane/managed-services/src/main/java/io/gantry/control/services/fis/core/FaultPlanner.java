@@ -33,6 +33,9 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
  */
 public record FaultPlanner(ClusterState state, ExperimentRow row, String action, Map<String, String> parameters) {
     private static final Pattern ZONE = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9][a-z]|[a-z]+[0-9]-az[0-9]");
+    /** Each has the addresses of all at the other end. */
+    private static final int MAX_TASKS_OF_PATH = 200;
+
     private static final List<String> EVERYWHERE = List.of("0.0.0.0/0");
 
     /** A fault without its times. */
@@ -126,6 +129,9 @@ public record FaultPlanner(ClusterState state, ExperimentRow row, String action,
             ofServices(ends.getFirst())
                     .forEach(task ->
                             peers.computeIfAbsent(task, _ -> new TreeSet<>()).addAll(addresses));
+        }
+        if (peers.size() > MAX_TASKS_OF_PATH) {
+            throw new IllegalArgumentException("A path may have %d tasks.".formatted(MAX_TASKS_OF_PATH));
         }
         return each(
                 List.copyOf(peers.keySet()),
