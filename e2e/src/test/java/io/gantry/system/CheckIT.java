@@ -42,7 +42,6 @@ final class CheckIT {
             List.of(
                     new Change("aws_cloudwatch_log_group.app", "log_group_class = \"DELIVERY\""),
                     new Change("aws_lb_target_group.app", "load_balancing_algorithm_type = \"weighted_random\""),
-                    new Change("aws_ecs_task_definition.app", "network_mode = \"bridge\""),
                     new Change("aws_lb_listener.http", "protocol = \"TCP\"")),
             "services",
             List.of(
@@ -66,7 +65,7 @@ final class CheckIT {
             "https",
             List.of(
                     new Change("aws_acm_certificate.site", "key_algorithm = \"EC_secp384r1\""),
-                    new Change("aws_vpc.main", "cidr_block = \"10.0.0.0/8\"")));
+                    new Change("aws_vpc.main", "ipv4_ipam_pool_id = \"ipam-pool-1\"")));
 
     @TempDir
     private Path directory;
@@ -165,6 +164,21 @@ final class CheckIT {
             assertThat(failed.getLast()).isEqualTo(resource);
         }
         assertThat(subjects(report, "missing")).as(report.toPrettyString()).containsExactly(resource);
+    }
+
+    /** The plan lacks the containers, which name a secret that does not exist yet. */
+    @Test
+    void givesTheLikelyErrorOfADefinitionThatItCannotDecide() throws Exception {
+        Terraform terraform = prepare("web");
+        String address = "aws_ecs_task_definition.app";
+        Files.writeString(
+                directory.resolve("stack/change_override.tf"),
+                "resource \"aws_ecs_task_definition\" \"app\" {\nnetwork_mode = \"host\"\n}\n");
+        JsonNode report = check(terraform.plan());
+        assertThat(terraform.failedResources("-target=" + address)).containsExactly(address);
+        assertThat(subjects(report, "undecided")).contains(address);
+        assertThat(report.findValuesAsString("detail")).anyMatch(detail -> detail.contains("network mode 'host'"));
+        terraform.destroy();
     }
 
     @Test
