@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "prepare-rollback",
         description = {
             "Prepare a stopped worker for an earlier release.",
-            "Its tasks keep running. Its load balancers may not serve until the earlier release has started."
+            "Its tasks keep running. Its load balancers, DNS and Service Connect do not serve until the earlier release has started."
         })
 public final class PrepareRollbackCommand implements Callable<Integer> {
     @Option(
@@ -32,20 +32,20 @@ public final class PrepareRollbackCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try {
             Path data = NodeSettings.readWorker(config).dataDirectory();
-            if (!Files.isDirectory(data.resolve("journal"))) {
+            if (Files.notExists(data.resolve("journal"))) {
                 throw new Failure("No worker has run in %s.".formatted(data));
             }
 
             try (var _ = DirectoryLock.take(data.resolve("journal"), "worker")) {
                 new DataPlaneProcess(data).prepareRollback();
             }
+            System.out.printf("The worker in %s is ready for the earlier release. Install that, and start it.%n", data);
+            return 0;
         } catch (DiskException locked) {
             throw new Failure("The worker still runs. Stop it first: systemctl stop gantry-worker", locked);
         } catch (IOException failed) {
             throw new Failure(
-                    "Cannot prepare the rollback. Run this as the worker's user. The cause:  " + failed, failed);
+                    "Cannot prepare the rollback. Run this as the worker's user. The cause: " + failed, failed);
         }
-        System.out.println("The worker is ready for the earlier release. Install that, and start the worker.");
-        return 0;
     }
 }

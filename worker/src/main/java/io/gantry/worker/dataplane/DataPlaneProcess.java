@@ -202,11 +202,11 @@ public final class DataPlaneProcess {
     }
 
     /**
-     * Leaves only what every release understands: a process in the main directory, and no stored networks, which would
-     * be outdated by the next upgrade. The worker must be stopped.
+     * Leaves only what every release understands: no process, so that a new one writes the tasks' rules again, and no
+     * stored networks, which would be outdated by the next upgrade. The worker must be stopped.
      */
     public void prepareRollback() throws IOException, InterruptedException {
-        other().stopAlone();
+        stop();
         Files.deleteIfExists(files.other().status());
         Files.deleteIfExists(files.marker());
         Files.deleteIfExists(files.networks());
