@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,6 @@ public final class DataPlaneMain {
 
     private static final Duration MAX_BIND_POLLING = Duration.ofMinutes(1);
 
-    private final long startedNanos = System.nanoTime();
     private final DataPlaneFiles files;
     private final StateFile<Desired> desiredFile;
     private final StateFile<Status> statusFile;
@@ -79,6 +79,9 @@ public final class DataPlaneMain {
 
     private void run() throws InterruptedException {
         log.atInfo().log("data plane started");
+        if (role() == Role.SUCCESSOR) {
+            Thread.ofPlatform().daemon().name("name-server-takeover").start(this::takeOverNameServers);
+        }
         while (Files.exists(files.desired())) {
             try {
                 spoolTraffic();
@@ -90,7 +93,7 @@ public final class DataPlaneMain {
                     log.atWarn().setCause(failure).log("desired state not applied, retrying");
                 }
             }
-            pause();
+            Thread.sleep(POLL);
         }
         names.close();
         addresses.close();
@@ -100,14 +103,13 @@ public final class DataPlaneMain {
         log.atInfo().log("data plane stopped");
     }
 
-    private void pause() throws InterruptedException {
-        long end = System.nanoTime() + POLL.toNanos();
-        boolean eager = role == Role.SUCCESSOR && end - startedNanos < MAX_BIND_POLLING.toNanos();
-        while (eager && names.hasErrors() && System.nanoTime() - end < 0) {
-            Thread.sleep(BIND_POLL);
-            names.reconcile(desired.nameServers());
+    /** Has its own thread, because a reconcile can take seconds, and queries to an unbound port are lost. */
+    private void takeOverNameServers() {
+        long deadline = System.nanoTime() + MAX_BIND_POLLING.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            names.bindReleased();
+            LockSupport.parkNanos(BIND_POLL.toNanos());
         }
-        Thread.sleep(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     }
 
     private Role role() {

@@ -10,18 +10,20 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.ResolverConfig;
 
-/** Keeps the name servers in step with the desired state. Called on the main thread. */
+/** Keeps the name servers in step with the desired state. Called on the main thread, except {@link #bindReleased}. */
 final class ServedNames implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedNames.class);
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
@@ -32,12 +34,15 @@ final class ServedNames implements AutoCloseable {
     private record Running(NameServer server, String resolvConfVersion) {}
 
     private final Map<Endpoint, Running> running = new HashMap<>();
+    private final Map<Endpoint, NameServer> boundEarly = new ConcurrentHashMap<>();
+    private volatile List<WiredNameServer> failed = List.of();
     private Set<String> errors = Set.of();
 
     /** A server that fails does not affect the others, and is tried again at the next call. */
     void reconcile(List<WiredNameServer> desired) {
         var current = new HashSet<Endpoint>();
         var failures = new TreeSet<String>();
+        var unserved = new ArrayList<WiredNameServer>();
         for (WiredNameServer wired : desired) {
             try {
                 Endpoint endpoint = endpoint(wired);
@@ -45,6 +50,13 @@ final class ServedNames implements AutoCloseable {
                 reconcile(endpoint, wired);
             } catch (IOException | RuntimeException failure) {
                 failures.add(wired.address() + ':' + wired.port() + ": " + failure);
+                unserved.add(wired);
+            }
+        }
+        failed = unserved;
+        for (Endpoint endpoint : List.copyOf(boundEarly.keySet())) {
+            if (!current.contains(endpoint)) {
+                boundEarly.remove(endpoint).close();
             }
         }
         running.forEach((endpoint, each) -> {
@@ -59,8 +71,18 @@ final class ServedNames implements AutoCloseable {
         errors = failures;
     }
 
-    boolean hasErrors() {
-        return !errors.isEmpty();
+    /** Binds the ports that were taken at the last reconcile. Queries wait in the sockets until the next one. */
+    void bindReleased() {
+        for (WiredNameServer wired : failed) {
+            try {
+                Endpoint endpoint = endpoint(wired);
+                if (!boundEarly.containsKey(endpoint)) {
+                    boundEarly.put(endpoint, bind(wired));
+                }
+            } catch (IOException | RuntimeException stillTaken) {
+                // The next reconcile logs the cause.
+            }
+        }
     }
 
     private static Endpoint endpoint(WiredNameServer wired) throws IOException {
@@ -74,7 +96,8 @@ final class ServedNames implements AutoCloseable {
     private void reconcile(Endpoint endpoint, WiredNameServer wired) throws IOException {
         Running old = running.get(endpoint);
         String resolvConf = DataPlaneFiles.version(RESOLV_CONF);
-        NameServer server = old == null ? bind(wired) : old.server();
+        NameServer bound = old == null ? boundEarly.remove(endpoint) : old.server();
+        NameServer server = bound == null ? bind(wired) : bound;
         running.put(endpoint, new Running(server, resolvConf));
         try {
             Zones zones = server.zones();
