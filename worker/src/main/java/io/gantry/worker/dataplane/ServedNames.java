@@ -54,11 +54,11 @@ final class ServedNames implements AutoCloseable {
             }
         }
         failed = unserved;
-        for (Endpoint endpoint : List.copyOf(boundEarly.keySet())) {
-            if (!current.contains(endpoint)) {
-                boundEarly.remove(endpoint).close();
+        boundEarly.forEach((endpoint, server) -> {
+            if (!current.contains(endpoint) && boundEarly.remove(endpoint, server)) {
+                server.close();
             }
-        }
+        });
         running.forEach((endpoint, each) -> {
             if (!current.contains(endpoint)) {
                 each.server().close();
