@@ -96,8 +96,16 @@ public final class RolloutBlockers {
     private boolean isStoppedInSilence() {
         String failed = service.primary().id() + ") deployment failed";
         return service.primary().stalled()
-                && serviceTasks.alive() < service.desiredCount()
+                && (serviceTasks.alive() < service.desiredCount() || wholeServiceIsShort())
                 && service.events().stream().noneMatch(event -> event.message().contains(failed));
+    }
+
+    /** The lane of a staged deployment that was stopped before its scale-up has a desired count of 0. */
+    private boolean wholeServiceIsShort() {
+        Service whole = state.services().get(service.key());
+        return whole != null
+                && whole.primary().number() == service.primary().number()
+                && state.aliveOf(service.key()).count() < whole.desiredCount();
     }
 
     private boolean isBlockedByConfiguration() {

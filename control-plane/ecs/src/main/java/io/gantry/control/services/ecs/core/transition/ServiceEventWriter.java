@@ -128,6 +128,14 @@ final class ServiceEventWriter {
                         .formatted(task.deployment(), TaskHealth.describeExit(task)));
     }
 
+    /** Such exits count as no failure, but can keep a deployment that starts few tasks at a time from completing. */
+    void exitedDuringDeployment(ServiceKey key, Task task) {
+        writeUnlessRecent(
+                key,
+                "(deployment ecs-svc/%d) has tasks that stop before the deployment has completed: %s."
+                        .formatted(task.deployment(), TaskHealth.describeExit(task)));
+    }
+
     Service completed(Service service) {
         return with(service, "(deployment " + service.primary().id() + ") deployment completed.");
     }

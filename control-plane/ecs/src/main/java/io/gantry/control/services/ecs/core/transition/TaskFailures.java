@@ -50,7 +50,14 @@ final class TaskFailures {
         if (countsCrashes() && !TaskHealth.isHealthy(before, edit.nowMillis)) {
             unhealthy(service, after);
             events.crashed(service.key(), after);
+        } else if (edit.before.level() >= Service.CAUSES_LEVEL && isDeploying(service, after)) {
+            events.exitedDuringDeployment(service.key(), after);
         }
+    }
+
+    private static boolean isDeploying(Service service, Task task) {
+        Deployment deployment = service.deployment(task.deployment());
+        return deployment != null && deployment.rollout() == Deployment.Rollout.IN_PROGRESS;
     }
 
     /** Resets the count if a task without health checks has become healthy since the last failure. */

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
@@ -75,6 +76,28 @@ class MaxParallelTest {
         driver.wanted().forEach(task -> fixture.observe(task.id(), Status.STOPPED, 1));
         driver.reconcile();
         assertThat(driver.wanted()).hasSize(4).allMatch(task -> task.last() == Status.PENDING);
+    }
+
+    @Test
+    void anEventNamesTheExitOfAHealthyTaskOnlyDuringADeployment() {
+        fixture.apply(new Command.RaiseLevel(4));
+        create(4, 100, 200, 1);
+        driver.reconcile();
+        driver.runAgents();
+        fixture.pass(Duration.ofMinutes(1));
+        fixture.observe(driver.wanted().getFirst().id(), Status.STOPPED, 1);
+        for (int i = 0; i < 5; i++) {
+            driver.converge();
+        }
+        assertThat(fixture.service().primary().rollout()).isEqualTo(Rollout.COMPLETED);
+        fixture.observe(driver.wanted().getFirst().id(), Status.STOPPED, 2);
+
+        assertThat(fixture.service().events())
+                .map(event -> event.message())
+                .filteredOn(message -> message.contains("has tasks that stop"))
+                .singleElement()
+                .asString()
+                .contains("before the deployment has completed", "exited with code 1");
     }
 
     @Test

@@ -320,6 +320,27 @@ class StagesTest {
     }
 
     @Test
+    void oneThatIsAbortedBeforeItsScaleUpSaysWhyNoTaskStarts() {
+        fixture.worker(64 * 256, 64 * 128, Map.of());
+        fixture.createService(
+                first,
+                DESIRED,
+                spec -> spec.deploymentConfiguration(d -> d.strategy(DeploymentStrategy.BLUE_GREEN)
+                        .lifecycleHooks(hook("AWS_LAMBDA", Stage.PRE_SCALE_UP, "ROLLBACK"))),
+                CoreFixture.WEB,
+                Map.of());
+        green = fixture.service().primary().number();
+        untilHook();
+        fixture.apply(new ServiceCommand.StopServiceDeployment(row().key(), false));
+        fixture.pass(Duration.ofMinutes(1));
+        driver.converge();
+
+        assertThat(driver.wanted()).isEmpty();
+        assertThat(fixture.service().events().getFirst().message())
+                .contains("unable to start tasks", "ecs-svc/" + green + " was stopped");
+    }
+
+    @Test
     void anAbortedOneLeavesBothRevisionsAndTheNextOneBeginsByClearingUp() {
         begin(d -> d.strategy(DeploymentStrategy.BLUE_GREEN).bakeTimeInMinutes(5));
         runUntil(Stage.BAKE_TIME);
