@@ -16,7 +16,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 final class ServedNamesTest {
-    private final InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(1));
+    private final InetSocketAddress address =
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(1));
     private final List<WiredNameServer> desired =
             List.of(new WiredNameServer(null, "127.0.0.1", address.getPort(), List.of(), List.of(), List.of()));
 
