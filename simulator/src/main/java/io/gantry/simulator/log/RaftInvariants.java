@@ -8,18 +8,20 @@ import io.gantry.simulator.log.Message.RequestVote;
 import io.gantry.simulator.log.Message.Vote;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Checks Raft's safety rules: a Raft member votes once per term, its votes and acknowledgements are on its disk, and
- * applied entries are on a majority of disks. A violation rarely shows in the later content of the log, so it is
- * checked directly.
+ * Checks Raft's safety rules: a Raft member votes once per term, its votes and acknowledgements are on its disk,
+ * applied entries are on a majority of disks, and all members apply the same entry at an index. A violation rarely
+ * shows in the later content of the log, so it is checked directly.
  *
  * @see <a href="https://raft.github.io/raft.pdf">In Search of an Understandable Consensus Algorithm</a>, figure 2
  */
 final class RaftInvariants {
     private final Map<String, LogDisk> disks = new TreeMap<>();
     private final Map<Ballot, String> votes = new HashMap<>();
+    private final NavigableMap<Long, Long> termsByFirstIndex = new TreeMap<>();
     private long applied;
 
     private record Ballot(String voter, long term) {}
@@ -64,8 +66,18 @@ final class RaftInvariants {
 
     /** A Raft member applies an entry. */
     void applied(LogRecord entry) {
+        Map.Entry<Long, Long> known = termsByFirstIndex.floorEntry(entry.index());
+        boolean sameTerm = known != null && known.getValue() == entry.term();
         if (entry.index() <= applied) {
+            unless(
+                    sameTerm,
+                    "RaftInvariants: entry %d of term %d replaces an applied entry",
+                    entry.index(),
+                    entry.term());
             return;
+        }
+        if (!sameTerm) {
+            termsByFirstIndex.put(entry.index(), entry.term());
         }
         applied = entry.index();
         long holders = disks.values().stream().filter(disk -> disk.has(entry)).count();
