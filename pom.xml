@@ -36,57 +36,53 @@
         <!-- The default suite: its own tag, or that of no other suite in scripts/suites.txt. -->
         <groups>default | !(services | storage | ceph | databases | db-engines | multi-az | point-in-time | maintenance | queues | queue-faults | functions | tools | terraform5 | terraform6 | check | faults | stages | failover | hosts | https | proxies | vm | release | slow | engines | fuzz | simulation | mutants1 | mutants2)</groups>
 
-        <awssdk.version>2.57.8</awssdk.version>
+        <awssdk.version>2.59.7</awssdk.version>
         <awssdk.codedeploy.version>2.40.2</awssdk.codedeploy.version>
-        <awssdk.servicediscovery.version>2.50.2</awssdk.servicediscovery.version>
-        <awssdk.applicationautoscaling.version>2.49.3</awssdk.applicationautoscaling.version>
-        <awssdk.fis.version>2.40.2</awssdk.fis.version>
+        <awssdk.applicationautoscaling.version>2.57.8</awssdk.applicationautoscaling.version>
+        <awssdk.fis.version>2.55.1</awssdk.fis.version>
         <awssdk.oam.version>2.40.2</awssdk.oam.version>
         <awssdk.efs.version>2.41.24</awssdk.efs.version>
         <awssdk.backup.version>2.42.40</awssdk.backup.version>
         <awssdk.resourcegroups.version>2.40.2</awssdk.resourcegroups.version>
-        <awssdk.tagging.version>2.41.18</awssdk.tagging.version>
-        <awssdk.http.version>2.57.8</awssdk.http.version>
         <commons-compress.version>1.28.0</commons-compress.version>
-        <commons-io.version>2.21.0</commons-io.version>
-        <commons-lang3.version>3.19.0</commons-lang3.version>
+        <commons-io.version>2.22.0</commons-io.version>
+        <commons-lang3.version>3.22.0</commons-lang3.version>
         <docker-java.version>3.7.1</docker-java.version>
         <elasticmq.version>1.7.1</elasticmq.version>
-        <httpcore.version>5.4.3</httpcore.version>
+        <httpcore.version>5.5.1</httpcore.version>
         <hazelcast.version>5.7.0</hazelcast.version>
-        <jackson2.version>2.21.6</jackson2.version>
-        <jackson.version>3.1.4</jackson.version>
-        <jspecify.version>1.0.0</jspecify.version>
+        <jackson2.version>2.23.1</jackson2.version>
+        <jackson.version>3.3.1</jackson.version>
+        <jspecify.version>1.0.1</jspecify.version>
         <acme4j.version>4.0.0</acme4j.version>
-        <spotbugs.version>4.9.8</spotbugs.version>
-        <bouncycastle.version>1.82</bouncycastle.version>
-        <logback.version>1.5.38</logback.version>
-        <nimbus.version>10.10</nimbus.version>
+        <spotbugs.version>4.10.5</spotbugs.version>
+        <bouncycastle.version>1.87</bouncycastle.version>
+        <logback.version>1.6.10</logback.version>
+        <nimbus.version>10.11.1</nimbus.version>
         <dnsjava.version>3.7.1</dnsjava.version>
         <picocli.version>4.7.7</picocli.version>
-        <ratis.version>3.3.0</ratis.version>
-        <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-        <datasketches.version>9.0.0</datasketches.version>
+        <ratis.version>3.3.1</ratis.version>
+        <datasketches.version>9.1.0</datasketches.version>
         <ddsketch.version>0.8.3</ddsketch.version>
-        <re2j.version>1.8</re2j.version>
+        <re2j.version>1.9</re2j.version>
         <simpleclient.version>0.16.0</simpleclient.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
+        <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <sqlite.version>3.55.0.0</sqlite.version>
-        <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
+        <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>
         <postgresql.version>42.7.15</postgresql.version>
-        <vertx.version>5.2.0</vertx.version>
+        <vertx.version>5.2.5</vertx.version>
 
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <assertj.version>3.27.7</assertj.version>
-        <awaitility.version>4.3.0</awaitility.version>
+        <awaitility.version>4.4.1</awaitility.version>
         <junit.version>6.1.3</junit.version>
         <testcontainers.version>2.0.5</testcontainers.version>
 
-        <errorprone.version>2.50.0</errorprone.version>
-        <nullaway.version>0.14.3</nullaway.version>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
-        <spotless.version>3.11.0</spotless.version>
+        <spotless.version>3.12.0</spotless.version>
         <!-- In tests that are short or mostly wait, the optimizing compiler costs more than it saves. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
         <!-- Tests with real clocks need short pauses. -->
@@ -385,7 +381,7 @@
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>resourcegroupstaggingapi</artifactId>
-                <version>${awssdk.tagging.version}</version>
+                <version>${awssdk.version}</version>
                 <exclusions>
                     <exclusion>
                         <groupId>software.amazon.awssdk</groupId>
@@ -689,7 +685,7 @@
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>servicediscovery</artifactId>
-                <version>${awssdk.servicediscovery.version}</version>
+                <version>${awssdk.version}</version>
                 <exclusions>
                     <exclusion>
                         <groupId>software.amazon.awssdk</groupId>
@@ -841,7 +837,7 @@
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>url-connection-client</artifactId>
-                <version>${awssdk.http.version}</version>
+                <version>${awssdk.version}</version>
             </dependency>
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
@@ -927,7 +923,7 @@
                 <artifactId>docker-java-transport-zerodep</artifactId>
                 <version>${docker-java.version}</version>
             </dependency>
-            <!-- docker-java brings two versions of each of these; of Jackson 2, the one whose core Vert.x uses. -->
+            <!-- docker-java and Vert.x bring several versions of each of these. -->
             <dependency>
                 <groupId>commons-io</groupId>
                 <artifactId>commons-io</artifactId>
@@ -949,9 +945,11 @@
                 <version>${commons-lang3.version}</version>
             </dependency>
             <dependency>
-                <groupId>com.fasterxml.jackson.core</groupId>
-                <artifactId>jackson-databind</artifactId>
+                <groupId>com.fasterxml.jackson</groupId>
+                <artifactId>jackson-bom</artifactId>
                 <version>${jackson2.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>
@@ -1042,45 +1040,30 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-dependency-plugin</artifactId>
-                    <version>3.9.0</version>
+                    <version>3.11.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-resources-plugin</artifactId>
-                    <version>3.3.1</version>
+                    <version>3.5.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-jar-plugin</artifactId>
-                    <version>3.4.2</version>
+                    <version>3.5.1</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-failsafe-plugin</artifactId>
-                    <version>3.5.6</version>
+                    <version>3.7.0</version>
                 </plugin>
             </plugins>
         </pluginManagement>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <version>3.3.0</version>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>select-jdk-toolchain</goal>
-                        </goals>
-                    </execution>
-                </executions>
-                <configuration>
-                    <version>[25,26)</version>
-                </configuration>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.6.1</version>
+                <version>3.8.0</version>
                 <executions>
                     <execution>
                         <id>dependencies</id>
@@ -1096,8 +1079,11 @@
                                     </excludedScopes>
                                 </dependencyConvergence>
                                 <requireMavenVersion>
-                                    <version>[3.8,)</version>
+                                    <version>[3.10,)</version>
                                 </requireMavenVersion>
+                                <requireJavaVersion>
+                                    <version>[25,26)</version>
+                                </requireJavaVersion>
                             </rules>
                         </configuration>
                     </execution>
@@ -1106,7 +1092,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.15.0</version>
+                <version>3.16.0</version>
                 <configuration>
                     <release>${java.release}</release>
                     <parameters>true</parameters>
@@ -1115,11 +1101,33 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.6</version>
+                <version>3.7.0</version>
                 <configuration>
                     <argLine>${test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>
+            </plugin>
+            <plugin>
+                <groupId>com.diffplug.spotless</groupId>
+                <artifactId>spotless-maven-plugin</artifactId>
+                <version>${spotless.version}</version>
+                <configuration>
+                    <java>
+                        <palantirJavaFormat>
+                            <version>${palantir-java-format.version}</version>
+                            <formatJavadoc>true</formatJavadoc>
+                        </palantirJavaFormat>
+                        <formatAnnotations/>
+                    </java>
+                </configuration>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>check</goal>
+                        </goals>
+                        <phase>process-sources</phase>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>
@@ -1138,39 +1146,6 @@
             </properties>
             <build>
                 <directory>${project.basedir}/target/analysis</directory>
-            </build>
-        </profile>
-        <profile>
-            <!-- The formatter itself needs a newer JDK than the oldest one Maven may run on. -->
-            <id>format</id>
-            <activation>
-                <jdk>[21,)</jdk>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>com.diffplug.spotless</groupId>
-                        <artifactId>spotless-maven-plugin</artifactId>
-                        <version>${spotless.version}</version>
-                        <configuration>
-                            <java>
-                                <palantirJavaFormat>
-                                    <version>${palantir-java-format.version}</version>
-                                    <formatJavadoc>true</formatJavadoc>
-                                </palantirJavaFormat>
-                                <formatAnnotations/>
-                            </java>
-                        </configuration>
-                        <executions>
-                            <execution>
-                                <goals>
-                                    <goal>check</goal>
-                                </goals>
-                                <phase>process-sources</phase>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
             </build>
         </profile>
     </profiles>

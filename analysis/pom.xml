@@ -40,7 +40,7 @@
             <!-- The compiler reads the annotations of PostgreSQL's driver. -->
             <groupId>org.checkerframework</groupId>
             <artifactId>checker-qual</artifactId>
-            <version>3.55.1</version>
+            <version>4.5.0</version>
         </dependency>
         <dependency>
             <groupId>com.github.spotbugs</groupId>

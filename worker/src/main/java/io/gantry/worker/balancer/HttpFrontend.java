@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.common.http.LateUpgradeFilter;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
@@ -138,6 +139,9 @@ final class HttpFrontend implements Frontend {
     }
 
     private void accept(HttpConnection connection) {
+        if (settings.cleartextHttp2()) {
+            LateUpgradeFilter.addTo(connection);
+        }
         socket.accepted(Sockets.channel(connection));
         connection.exceptionHandler(Sockets::logFailure);
         if (!balancer.admits(front, "tcp", connection.remoteAddress().hostAddress(), port)) {

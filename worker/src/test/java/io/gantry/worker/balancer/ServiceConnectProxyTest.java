@@ -223,6 +223,17 @@ final class ServiceConnectProxyTest {
     }
 
     @Test
+    void declinesAnUpgradeToHttp2AfterTheFirstRequest() throws IOException {
+        settings = settings(AppProtocol.GRPC, 15);
+        serve(fixture.named("blue"));
+
+        String answers = fixture.raw("GET / HTTP/1.1\r\nHost: back\r\n\r\n"
+                + "GET / HTTP/1.1\r\nHost: back\r\nUpgrade: h2c\r\nConnection: close\r\n\r\n");
+
+        assertThat(answers.split("HTTP/1.1 200", -1)).hasSize(3);
+    }
+
+    @Test
     void relaysWebSockets() throws InterruptedException {
         serve(fixture.target(request -> request.toWebSocket()
                 .onSuccess(socket -> socket.textMessageHandler(text -> socket.writeTextMessage("echo " + text)))));

@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.gantry.common.http.LateUpgradeFilter;
 import io.gantry.common.http.SystemResolver;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
@@ -191,7 +192,10 @@ public final class HttpServer implements AutoCloseable {
 
     private Future<?> listen(HttpServerOptions options, SocketAddress address) {
         var server = vertx.createHttpServer(options)
-                .connectionHandler(ConnectionLimiter::established)
+                .connectionHandler(connection -> {
+                    ConnectionLimiter.established(connection);
+                    LateUpgradeFilter.addTo(connection);
+                })
                 .requestHandler(router::handle);
         servers.add(server);
         return server.listen(address);

@@ -206,9 +206,10 @@ class Http2Test implements TransferEndpoint {
             assertThat(List.of(
                             upgraded.send(empty, BodyHandlers.ofString()),
                             upgraded.send(large, BodyHandlers.ofString()),
-                            declined.send(large, BodyHandlers.ofString())))
+                            declined.send(large, BodyHandlers.ofString()),
+                            declined.send(empty, BodyHandlers.ofString())))
                     .extracting(response -> response.version() + " " + response.body())
-                    .containsExactly("HTTP_2 0", "HTTP_2 5000000", "HTTP_1_1 5000000");
+                    .containsExactly("HTTP_2 0", "HTTP_2 5000000", "HTTP_1_1 5000000", "HTTP_1_1 0");
         }
         assertThat(raw("GET /page HTTP/1.1\r\nhost: x\r\nupgrade: h2c\r\nconnection: close\r\n\r\n", ""))
                 .startsWith("HTTP/1.1 200");

@@ -1,5 +1,6 @@
 package io.gantry.worker.endpoints.metrics;
 
+import io.gantry.common.http.LateUpgradeFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -34,6 +35,7 @@ public final class MetricsServer {
     public static void listen(Vertx vertx, MetricsSettings settings, Supplier<String> text) {
         var server = new MetricsServer(vertx, settings.token(), text);
         vertx.createHttpServer(new HttpServerOptions().setIdleTimeout(IDLE_SECONDS))
+                .connectionHandler(LateUpgradeFilter::addTo)
                 .requestHandler(server::handle)
                 .listen(settings.port(), settings.host())
                 .onFailure(failure -> log.atWarn()
