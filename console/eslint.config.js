@@ -1,12 +1,13 @@
 import js from "@eslint/js";
+import { defineConfig } from "eslint/config";
 import hooks from "eslint-plugin-react-hooks";
 import ts from "typescript-eslint";
 
-export default ts.config(
+export default defineConfig(
     { ignores: ["target"] },
     js.configs.recommended,
     ts.configs.recommended,
-    hooks.configs["recommended-latest"],
+    hooks.configs.flat.recommended,
     { files: ["test/**"], languageOptions: { globals: { fetch: "readonly", process: "readonly", URL: "readonly" } } },
     {
         files: ["**/cdk/*.js"],
@@ -18,6 +19,8 @@ export default ts.config(
     },
     {
         rules: {
+            // The build does not use React Compiler.
+            "react-hooks/incompatible-library": "off",
             "no-restricted-syntax": [
                 "error",
                 { selector: "JSXAttribute[name.name='dangerouslySetInnerHTML']", message: "Users' text stays text." },

@@ -12,12 +12,20 @@ export default {
         assetsInlineLimit: 0,
         reportCompressedSize: false,
         chunkSizeWarningLimit: 800,
-        rollupOptions: {
+        rolldownOptions: {
             // A page would otherwise wait for twenty small files.
-            output: { experimentalMinChunkSize: 20_000 },
+            output: {
+                codeSplitting: {
+                    groups: [
+                        { name: "shell", tags: ["$initial"] },
+                        { name: "shared", minShareCount: 2, entriesAware: true, entriesAwareMergeThreshold: 20_000 },
+                    ],
+                },
+                chunkFileNames: "assets/[hash].js",
+            },
             onwarn(warning, warn) {
                 // "use client" of React libraries means nothing without server rendering.
-                if (!["MODULE_LEVEL_DIRECTIVE", "SOURCEMAP_ERROR"].includes(warning.code)) warn(warning);
+                if (warning.code !== "MODULE_LEVEL_DIRECTIVE") warn(warning);
             },
         },
     },

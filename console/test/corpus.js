@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import yaml from "js-yaml";
+import { CORE_SCHEMA, defineScalarTag, load, mapTag, mergeTag, seqTag } from "js-yaml";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const GENERATED = /^(\.|target$|node_modules$|cdk\.out$)/;
@@ -21,8 +21,10 @@ function definitionsIn(value) {
 }
 
 /** A function of a template stands for its argument. */
-const TEMPLATE = yaml.DEFAULT_SCHEMA.extend(
-    ["scalar", "sequence", "mapping"].map((kind) => new yaml.Type("!", { kind, multi: true, construct: String })),
+const TEMPLATE = CORE_SCHEMA.withTags(
+    mergeTag,
+    defineScalarTag("!", { matchByTagPrefix: true, resolve: String, identify: () => false }),
+    [seqTag, mapTag].map((tag) => ({ ...tag, tagName: "!", matchByTagPrefix: true, finalize: String })),
 );
 
 function camelCase(value) {
@@ -83,7 +85,7 @@ function containerLists(text, path) {
 
 const READERS = {
     ".json": (text) => definitionsIn(JSON.parse(text.replace(/(?<=: )\$\{\w+\}/g, PORT))),
-    ".yaml": (text) => definitionsIn(camelCase(yaml.load(text, { schema: TEMPLATE }))),
+    ".yaml": (text) => definitionsIn(camelCase(load(text, { schema: TEMPLATE }))),
     ".tf": containerLists,
     ".md": containerLists,
     ".sh": containerLists,

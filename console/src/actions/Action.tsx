@@ -86,7 +86,7 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
     const close = useContext(Close);
     const [, navigate] = useLocation();
     const done = useRef(new Map<string, unknown>());
-    const located = useRef(false);
+    const [failure, setFailure] = useState({ located: false, succeeded: 0 });
     const [awaited, setAwaited] = useState<string>();
     const form = useRef<HTMLFormElement>(null);
     // A counter, so that the scroll follows the rendering of the errors.
@@ -113,8 +113,9 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
             return values;
         },
         onError: (error) => {
-            located.current = locate?.(error) ?? false;
-            if (located.current) showInvalidField();
+            const located = locate?.(error) ?? false;
+            setFailure({ located, succeeded: done.current.size });
+            if (located) showInvalidField();
         },
         onSuccess: (values) => {
             close();
@@ -170,10 +171,10 @@ export function ActionForm({ steps, submit, destructive, validate, locate, prepa
                         Waiting for {awaited}. Keep this page open.
                     </Text>
                 )}
-                {run.error && !located.current && <Failure error={run.error} />}
-                {run.error && done.current.size > 0 && (
+                {run.error && !failure.located && <Failure error={run.error} />}
+                {run.error && failure.succeeded > 0 && (
                     <Text size="sm">
-                        {done.current.size} earlier calls succeeded. They are not repeated if you submit again.
+                        {failure.succeeded} earlier calls succeeded. They are not repeated if you submit again.
                     </Text>
                 )}
                 <Group justify="flex-end">

@@ -107,7 +107,7 @@ function AddSecret({ form }: Props) {
             limit={100}
             data={data}
             value={null}
-            onChange={(value, option) => value && add(value, option.label)}
+            onChange={(value, option) => value && option && add(value, option.label)}
         />
     );
 }

@@ -1,6 +1,6 @@
 import "uplot/dist/uPlot.min.css";
 import { useComputedColorScheme } from "@mantine/core";
-import { useElementSize } from "@mantine/hooks";
+import { useElementSize, useMergedRef } from "@mantine/hooks";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { elapsed } from "./format";
@@ -65,12 +65,14 @@ function clock(plot: uPlot, ticks: number[]): string[] {
 
 /** A time series chart. Its legend shows the values at the cursor, or else the latest of a live chart. */
 export function Chart(props: Props) {
-    const { ref, width } = useElementSize<HTMLDivElement>();
+    const { ref: measured, width } = useElementSize<HTMLDivElement>();
+    const box = useRef<HTMLDivElement>(null);
+    const ref = useMergedRef(measured, box);
     const dark = useComputedColorScheme() === "dark";
     const plot = useRef<uPlot>(null);
     const latest = useRef(props);
     useEffect(() => {
-        if (!ref.current || width === 0) return;
+        if (!box.current || width === 0) return;
         const { lines, unit, duration, points = false } = latest.current;
         const live = duration === undefined;
         const axis = {
@@ -128,11 +130,11 @@ export function Chart(props: Props) {
                 hooks: { draw: [(self) => drawMarkers(self, latest.current.markers)] },
             },
             [[], ...lines.map(() => [])],
-            ref.current,
+            box.current,
         );
         plot.current = created;
         return () => created.destroy();
-    }, [ref, width, dark]);
+    }, [width, dark]);
     useEffect(() => {
         latest.current = props;
         plot.current?.setData([props.times, ...props.lines.map((line) => line.values)]);

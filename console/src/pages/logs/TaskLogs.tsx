@@ -1,7 +1,7 @@
 import type { Task } from "@aws-sdk/client-ecs";
 import { Text, TextInput } from "@mantine/core";
 import { Search } from "lucide-react";
-import { useEffect, useMemo, useRef, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import type { Wire } from "../../api/models";
 import { Section } from "../../components/Page";
 import { useParam } from "../../components/useParam";
@@ -16,8 +16,8 @@ const RENDER_MILLIS = 200;
 function useOutput(tasks: Wire<Task>[]) {
     const [lines, setLines] = useState<LogLine[]>([]);
     const [errors, setErrors] = useState<Record<string, string>>({});
-    const { current: followed } = useRef(new Map<string, AbortController>());
-    const { current: received } = useRef<LogLine[][]>([]);
+    const [followed] = useState(() => new Map<string, AbortController>());
+    const [received] = useState<LogLine[][]>([]);
     const started = tasks.flatMap((task) =>
         (task.containers ?? [])
             .filter((container) => container.runtimeId)
