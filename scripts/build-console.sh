@@ -8,8 +8,8 @@ cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
 rm -rf console/target/classes
 mkdir -p console/target/classes
-if has_node 18 && install_console_modules build; then
+if has_node && install_console_modules build; then
     cd console
     exec npm run build
 fi
-echo 'Building without the console: it needs Node.js 18 or later, npm, and the npm registry.' >&2
+echo 'Building without the console: it needs Node.js 26 or later, npm, and the npm registry.' >&2

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Prepares the build of the console. Source it from the repository's root.
 
-# has_node VERSION: whether npm and at least that major version of Node.js are installed.
+# Whether npm and Node.js 26 or later are installed.
 has_node() {
-    command -v npm >/dev/null && node -e "process.exit(parseInt(process.versions.node) < $1 ? 1 : 0)" 2>/dev/null
+    command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null
 }
 
 # install_console_modules build|all: installs what the lock file names, unless it is installed.

@@ -48,7 +48,11 @@ install_aws_cli() {
 # Installs the container engine, and the programs that the build and all tests on an engine use.
 install_engine() {
     require_engine
-    require_commands node:nodejs npm:npm curl:curl python3:python3 openssl:openssl
+    require_commands curl:curl python3:python3 openssl:openssl
+    if ! has_node; then
+        conda_install nodejs-26 nodejs=26
+        export PATH=$GANTRY_TEST_TOOLS/nodejs-26/bin:$PATH
+    fi
 }
 
 install_boto3() {
@@ -58,13 +62,8 @@ install_boto3() {
 # Installs Chromium, and the console's development packages.
 install_browser() {
     require_commands chromium:chromium
-    # Playwright needs a later Node.js than the build, and than Debian 12 has.
-    if ! has_node 20; then
-        conda_install nodejs nodejs=22
-        export PATH=$GANTRY_TEST_TOOLS/nodejs/bin:$PATH
-    fi
-    if ! has_node 18 || ! install_console_modules all; then
-        setup_failed 'Checking the console needs Node.js 18 or later, npm, and the npm registry.'
+    if ! has_node || ! install_console_modules all; then
+        setup_failed 'Checking the console needs Node.js 26 or later, npm, and the npm registry.'
     fi
 }
 

@@ -29,7 +29,7 @@ public final class ConsoleFiles {
     private static final String NONCE_PLACEHOLDER = "CSP_NONCE";
     private static final String NOT_BUILT = """
             This build of Gantry has no console, because Node.js or its registry was missing.
-            Install Node.js 18 or later with npm, then run "./gantry build" and "./gantry restart".
+            Install Node.js 26 or later with npm, then run "./gantry build" and "./gantry restart".
             The packages always contain the console.
             """;
 
