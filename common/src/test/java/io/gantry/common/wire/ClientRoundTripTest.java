@@ -64,7 +64,7 @@ class ClientRoundTripTest {
     @Test
     void everyOperationOfStsArrivesUnchangedBothWays() throws ReflectiveOperationException {
         assertThat(roundTrips(sts(), StsClient.class, StsClient.builder(), true))
-                .isEqualTo(11);
+                .isEqualTo(12);
     }
 
     private <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> int roundTrips(
