@@ -37,10 +37,10 @@
             <version>${postgresql.version}</version>
         </dependency>
         <dependency>
-            <!-- The compiler reads the annotations of PostgreSQL's driver. -->
+            <!-- The compiler reads the annotations of PostgreSQL's driver, in the version that it uses. -->
             <groupId>org.checkerframework</groupId>
             <artifactId>checker-qual</artifactId>
-            <version>4.5.0</version>
+            <version>3.55.1</version>
         </dependency>
         <dependency>
             <groupId>com.github.spotbugs</groupId>
