@@ -96,6 +96,21 @@ class BootstrapTest {
     }
 
     @Test
+    void theListOfPeersCanBeCorrectedUntilTheGroupIsFounded() throws Exception {
+        var peers = Nodes.peers(4);
+        try (var mistaken = new Nodes(directory, 4, peers, Limits.USUAL)) {
+            mistaken.start(1);
+        }
+        try (var nodes = new Nodes(directory, 3, peers.subList(0, 3), Limits.USUAL)) {
+            nodes.startAll();
+            MembershipTest.write(nodes.node(nodes.leader()), "founded");
+            nodes.node(1).catchUp().get(5, TimeUnit.SECONDS);
+            assertThat(ClusterState.of(nodes.node(1).state()).clusters().get("founded"))
+                    .isNotNull();
+        }
+    }
+
+    @Test
     void aMemberWhoseLogWasRemovedIsRefused() throws Exception {
         try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
             int emptied = nodes.follower();

@@ -103,6 +103,8 @@ final class GroupFiles {
         UUID joins = config.joins();
         RaftGroupId founded = joins == null ? Group.FOUNDED : RaftGroupId.valueOf(joins);
         RaftGroupId id = present == null ? founded : present;
+        // Ratis records the peers of a start that founded nothing, and would reject a corrected list.
+        Files.deleteIfExists(current(id).resolve("raft-meta.bootstrap"));
         boolean remembers = Files.exists(current(id).resolve("raft-meta.conf"));
         return RaftGroup.valueOf(
                 id,

@@ -8,7 +8,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Deletes the files of failed snapshot transfers when the next one starts; Ratis 3.3.0 keeps them. */
+/** Deletes the files of failed snapshot transfers when the next one starts; Ratis 3.3.1 keeps them. */
 final class PartialSnapshots {
     private String currentId = "";
 

@@ -154,7 +154,7 @@ public final class GatedNetty implements RpcType {
 
     /**
      * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where a request names no
-     * previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit the first entry of a deposed leader,
+     * previous entry, Ratis 3.3.1 counts one too many: a heartbeat would commit the first entry of a deposed leader,
      * and the true one would be refused from then on.
      */
     private static AppendEntriesRequestProto withinSent(AppendEntriesRequestProto request) {

@@ -11,7 +11,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis 3.3.0 would treat the
+ * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis 3.3.1 would treat the
  * member as a new node from then on: no node could be added while the member is down, and a failed add would stop
  * replication to it for the rest of the term.
  */
