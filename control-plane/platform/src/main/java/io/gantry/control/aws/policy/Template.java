@@ -32,9 +32,12 @@ final class Template {
 
     /** Parses a text; only documents of version 2012-10-17 have {@code variables}. */
     static Template parse(String text, boolean variables) {
+        if (!variables) {
+            return new Template(List.of(new Pattern(text)));
+        }
         var parts = new ArrayList<Part>();
         int from = 0;
-        while (variables) {
+        while (true) {
             int open = text.indexOf("${", from);
             int close = open < 0 ? -1 : text.indexOf('}', open);
             if (close < 0) {
