@@ -15,6 +15,11 @@
     <artifactId>analysis</artifactId>
     <name>Gantry static analysis</name>
 
+    <properties>
+        <!-- MixedMutabilityReturnType reports each early "return List.of()" in a method that builds a list. -->
+        <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MixedMutabilityReturnType:OFF</errorprone.options>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
@@ -124,7 +129,7 @@
                         <id>default-compile</id>
                         <configuration>
                             <compilerArgs combine.children="append">
-                                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                                <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                             </compilerArgs>
                         </configuration>
                     </execution>
@@ -132,7 +137,7 @@
                         <id>default-testCompile</id>
                         <configuration>
                             <compilerArgs combine.children="append">
-                                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                                <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                             </compilerArgs>
                         </configuration>
                     </execution>

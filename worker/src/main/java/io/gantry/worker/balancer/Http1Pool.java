@@ -82,7 +82,7 @@ final class Http1Pool {
 
         Future<HttpClientRequest> request(HttpMethod method, String uri) {
             return connection.createStream(connection.context()).map(stream -> {
-                var request = new HttpClientRequestImpl(connection.authority(), connection, stream, false);
+                var request = new HttpClientRequestImpl(connection.authority(), connection, stream, true);
                 stream.closeHandler(_ -> release());
                 return request.setMethod(method).setURI(uri);
             });

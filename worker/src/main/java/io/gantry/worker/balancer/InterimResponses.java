@@ -17,8 +17,7 @@ import io.vertx.core.http.HttpVersion;
 import java.util.Locale;
 
 /**
- * Relays the statuses 102 to 199. Vert.x takes all but 103 for a final response, so they pass it as 103, with their own
- * status in a header.
+ * Relays the statuses 102 to 199. Vert.x drops all but 103, so they pass it as 103, with their own status in a header.
  */
 final class InterimResponses {
     private static final String STATUS = "gantry-interim-status";

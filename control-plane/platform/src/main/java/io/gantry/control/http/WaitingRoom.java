@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.gantry.common.http.LateUpgradeFilter;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.control.http.HttpServer.Page;
 import io.vertx.core.Vertx;
@@ -27,7 +28,9 @@ public final class WaitingRoom implements AutoCloseable {
     public WaitingRoom(ApiPort apiPort, String host, int port, Map<String, Page> pages) {
         this.vertx = apiPort.newVertx();
         this.pages = Map.copyOf(pages);
-        this.server = vertx.createHttpServer().requestHandler(this::answer);
+        this.server = vertx.createHttpServer()
+                .connectionHandler(LateUpgradeFilter::addTo)
+                .requestHandler(this::answer);
         try {
             server.listen(port, host).await(10, TimeUnit.SECONDS);
         } catch (TimeoutException timeout) {

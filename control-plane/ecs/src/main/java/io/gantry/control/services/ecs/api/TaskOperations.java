@@ -56,6 +56,7 @@ final class TaskOperations {
                 .rejectsInHandler(
                         "proxyConfiguration",
                         "inferenceAccelerators",
+                        "trustedExecutionConfiguration",
                         "containerDefinitions.credentialSpecs",
                         "containerDefinitions.resourceRequirements.sharingStrategy",
                         "volumes.s3filesVolumeConfiguration",
@@ -78,10 +79,12 @@ final class TaskOperations {
     private static void daemonDefinitions(EcsApi api) {
         var definitions = api.group(
                 DaemonTaskDefinitions::new, ActionClass.TASK_DEFINITION_READ, ActionClass.TASK_DEFINITION_MODIFY);
-        definitions.write(
-                RegisterDaemonTaskDefinitionRequest.class,
-                DaemonTaskDefinitions::register,
-                DAEMON_TASK_DEFINITION::created);
+        definitions
+                .write(
+                        RegisterDaemonTaskDefinitionRequest.class,
+                        DaemonTaskDefinitions::register,
+                        DAEMON_TASK_DEFINITION::created)
+                .rejectsInHandler("volumes.logDriverVolumeConfiguration");
         definitions
                 .throttledAs(ActionClass.TASK_DEFINITION_DELETE)
                 .write(

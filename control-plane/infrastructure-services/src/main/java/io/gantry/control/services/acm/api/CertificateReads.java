@@ -55,6 +55,7 @@ public final class CertificateReads {
         service.read(GetCertificateRequest.class, CertificateReads::get).on(CERTIFICATE);
         service.read(ListCertificatesRequest.class, CertificateReads::list)
                 .restricts("Includes", "keyTypes")
+                .rejects("RootHierarchyTypes")
                 .rejectsInHandler("CertificateKeyPairOrigins");
     }
 

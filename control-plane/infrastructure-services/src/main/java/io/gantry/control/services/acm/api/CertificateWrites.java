@@ -67,7 +67,7 @@ public final class CertificateWrites {
         service.write(RequestCertificateRequest.class, this::request)
                 .creates(CERTIFICATE)
                 .condition("acm:DomainNames", CertificateWrites::domainNames)
-                .rejects("CertificateAuthorityArn", "ManagedBy")
+                .rejects("CertificateAuthorityArn", "ManagedBy", "CertificateUsage", "RootHierarchyType")
                 .restricts("KeyAlgorithm", "`EC_prime256v1`")
                 .restricts("Options.Export", "DISABLED")
                 .withoutEffect("ValidationMethod", "DomainValidationOptions", "Options");

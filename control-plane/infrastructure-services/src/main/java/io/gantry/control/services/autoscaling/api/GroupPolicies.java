@@ -36,7 +36,7 @@ public final class GroupPolicies {
                 .withoutEffect("MinAdjustmentStep");
         service.writeVoid(DeletePolicyRequest.class, GroupPolicies::delete)
                 .on(GROUP, (_, request) -> List.of(groupName(request)));
-        service.read(DescribePoliciesRequest.class, GroupPolicies::describe);
+        service.read(DescribePoliciesRequest.class, GroupPolicies::describe).withoutEffect("IncludeManagedResources");
     }
 
     /** A request may name only the policy's ARN, which has the group's name. */

@@ -43,12 +43,14 @@ public final class GroupReads {
     private GroupReads() {}
 
     public static void declare(ServiceApi service) {
-        service.read(DescribeAutoScalingGroupsRequest.class, GroupReads::groups).withoutEffect("IncludeInstances");
-        service.read(DescribeAutoScalingInstancesRequest.class, GroupReads::instances);
+        service.read(DescribeAutoScalingGroupsRequest.class, GroupReads::groups)
+                .withoutEffect("IncludeInstances", "IncludeManagedResources");
+        service.read(DescribeAutoScalingInstancesRequest.class, GroupReads::instances)
+                .withoutEffect("IncludeManagedResources");
         service.read(DescribeScalingActivitiesRequest.class, GroupReads::activities)
                 .rejects("Filters")
-                .withoutEffect("IncludeDeletedGroups");
-        service.read(DescribeTagsRequest.class, GroupReads::tags);
+                .withoutEffect("IncludeDeletedGroups", "IncludeManagedResources");
+        service.read(DescribeTagsRequest.class, GroupReads::tags).withoutEffect("IncludeManagedResources");
     }
 
     static boolean includes(List<String> wanted, String value) {

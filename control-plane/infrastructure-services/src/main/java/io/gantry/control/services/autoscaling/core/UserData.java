@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -93,11 +94,11 @@ public record UserData(String cluster, Map<String, String> attributes) {
             Matcher toml = BOTTLEROCKET.matcher(inEcsTable ? "settings.ecs." + line.strip() : line);
             cluster = toml.find() ? toml.group(1) : cluster;
             for (Matcher found = CLUSTER.matcher(line); found.find(); ) {
-                cluster = expand(found.group(1), variables);
+                cluster = expand(group(found, 1), variables);
             }
             Matcher assignment = ASSIGNMENT.matcher(line);
             if (assignment.matches()) {
-                variables.put(assignment.group(1), expand(assignment.group(2), variables));
+                variables.put(assignment.group(1), expand(group(assignment, 2), variables));
             } else if (line.contains("=")) {
                 String target = line.substring(0, line.indexOf('='));
                 variables.remove(target.substring(target.lastIndexOf(' ') + 1).strip());
@@ -121,6 +122,11 @@ public record UserData(String cluster, Map<String, String> attributes) {
         return value.length() > MAX_VALUE_LENGTH ? "$" : value.toString();
     }
 
+    /** A group that takes part in every match. */
+    private static String group(Matcher match, int number) {
+        return Objects.requireNonNull(match.group(number));
+    }
+
     private static Map<String, String> attributes(String members) {
         var attributes = new TreeMap<String, String>();
         if (members.isBlank()) {
@@ -129,11 +135,11 @@ public record UserData(String cluster, Map<String, String> attributes) {
         for (String member : members.replaceAll("[\\\\\"']", "").split(",", -1)) {
             Matcher pair = PAIR.matcher(member);
             if (!pair.matches()
-                    || pair.group(1).matches("(ecs|gantry|com\\.amazonaws)\\..*")
+                    || group(pair, 1).matches("(ecs|gantry|com\\.amazonaws)\\..*")
                     || attributes.size() == MAX_ATTRIBUTES) {
                 throw invalidAttributes();
             }
-            attributes.put(pair.group(1), pair.group(2).strip());
+            attributes.put(pair.group(1), group(pair, 2).strip());
         }
         return attributes;
     }

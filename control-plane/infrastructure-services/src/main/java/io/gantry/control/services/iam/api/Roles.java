@@ -43,7 +43,9 @@ final class Roles {
     private Roles() {}
 
     static void declare(IamOperations api) {
-        api.write(CreateRoleRequest.class, Roles::create).creates(ROLE, named("RoleName"));
+        api.write(CreateRoleRequest.class, Roles::create)
+                .creates(ROLE, named("RoleName"))
+                .rejects("MaxSigninSessionDuration");
         api.read(ListRolesRequest.class, Roles::list);
         api.writeVoid(DeleteRoleRequest.class, ROLES::delete).on(ROLE);
         api.writeVoid(PutRolePolicyRequest.class, ROLES::putInline).on(ROLE);
@@ -58,7 +60,9 @@ final class Roles {
         api.writeVoid(DeleteRolePermissionsBoundaryRequest.class, ROLES::setBoundary)
                 .on(ROLE);
         api.read(GetRoleRequest.class, Roles::get).on(ROLE);
-        api.writeVoid(UpdateRoleRequest.class, Roles::update).on(ROLE);
+        api.writeVoid(UpdateRoleRequest.class, Roles::update)
+                .on(ROLE)
+                .rejects("MaxSigninSessionDuration", "ResetMaxSigninSessionDuration");
         api.write(UpdateRoleDescriptionRequest.class, Roles::updateDescription).on(ROLE);
         api.writeVoid(UpdateAssumeRolePolicyRequest.class, Roles::updateTrustPolicy)
                 .on(ROLE);

@@ -61,7 +61,7 @@ public record KeyApi(KeyPolicies policies) {
                 .permissions((scope, request) -> List.of(Keys.permission(scope, RequestMembers.text(request, "KeyId"))))
                 .restrictsRoot()
                 .withoutEffect("GrantTokens");
-        service.read(ListKeysRequest.class, KeyApi::list);
+        service.read(ListKeysRequest.class, KeyApi::list).rejects("ResourceOwners");
         onKey(service.writeVoid(UpdateKeyDescriptionRequest.class, KeyApi::setDescription));
         onKey(service.writeVoid(EnableKeyRequest.class, settingEnabled(true)::accept));
         onKey(service.writeVoid(DisableKeyRequest.class, settingEnabled(false)::accept));

@@ -119,7 +119,9 @@ final class TopRows {
                 return order;
             }
         }
-        int order = direction(0) * Long.compare(left.sequence, right.sequence);
+        int order = direction(0) < 0
+                ? Long.compare(right.sequence, left.sequence)
+                : Long.compare(left.sequence, right.sequence);
         return order != 0 ? order : Long.compare(left.number, right.number);
     }
 

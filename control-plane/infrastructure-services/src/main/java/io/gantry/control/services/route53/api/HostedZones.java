@@ -50,7 +50,11 @@ public record HostedZones(List<RecordSource> sources) {
     public void declare(ServiceApi service) {
         service.write(CreateHostedZoneRequest.class, this::create)
                 .condition(VpcAssociations.CONDITION_KEY, VpcAssociations::conditionValue)
-                .rejects("DelegationSetId");
+                .rejects(
+                        "DelegationSetId",
+                        "ChangeGuardrails",
+                        "EnablePublicDNSFallback",
+                        "HostedZoneConfig.HostedZoneTier");
         service.read(GetHostedZoneRequest.class, this::get).on(ZONE);
         service.read(ListHostedZonesRequest.class, this::list).rejects("DelegationSetId");
         service.read(ListHostedZonesByNameRequest.class, this::listByName);

@@ -73,6 +73,7 @@ record RecordValidator(String zoneId, String apex, Map<String, BalancerNames.Add
                         set.geoProximityLocation(),
                         set.failoverAsString(),
                         set.cidrRoutingConfig(),
+                        set.azAffinity(),
                         set.trafficPolicyInstanceId())
                 .anyMatch(Objects::nonNull)) {
             throw INVALID.apply("Only simple, weighted and multivalue answer routing are supported.");

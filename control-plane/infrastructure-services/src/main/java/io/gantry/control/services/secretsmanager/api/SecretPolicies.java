@@ -22,8 +22,10 @@ public final class SecretPolicies {
     private SecretPolicies() {}
 
     public static void declare(ServiceApi service) {
-        onSecret(service.write(PutResourcePolicyRequest.class, SecretPolicies::put));
-        onSecret(service.write(DeleteResourcePolicyRequest.class, SecretPolicies::delete));
+        onSecret(service.write(PutResourcePolicyRequest.class, SecretPolicies::put))
+                .rejects("PolicyName");
+        onSecret(service.write(DeleteResourcePolicyRequest.class, SecretPolicies::delete))
+                .rejects("PolicyName");
     }
 
     /** Throws {@link MalformedPolicyException} with the cause. */

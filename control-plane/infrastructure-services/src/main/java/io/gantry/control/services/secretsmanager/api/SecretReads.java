@@ -48,7 +48,8 @@ public record SecretReads(SecretValues values) {
         onSecret(service.read(GetSecretValueRequest.class, this::get)).level(Operation.Level.RESTRICTED_READ);
         onSecret(service.read(DescribeSecretRequest.class, SecretReads::describe));
         onSecret(service.read(ListSecretVersionIdsRequest.class, SecretReads::versions));
-        onSecret(service.read(GetResourcePolicyRequest.class, SecretReads::policy));
+        onSecret(service.read(GetResourcePolicyRequest.class, SecretReads::policy))
+                .rejects("PolicyName");
         service.read(ListSecretsRequest.class, SecretReads::list)
                 .restricts("SortBy", "created-date, last-changed-date or name");
     }

@@ -52,7 +52,7 @@ public record SecretWrites(SecretValues values) {
                 .creates(SECRET, request -> RequestMembers.text(request, "Name"))
                 .condition("secretsmanager:Name", CreateSecretRequest::name)
                 .sensitive()
-                .rejects("AddReplicaRegions", "Type")
+                .rejects("AddReplicaRegions", "Type", "CrossAccountPrimaryARN")
                 .withoutEffect("ForceOverwriteReplicaSecret");
         onSecret(service.write(PutSecretValueRequest.class, this::put))
                 .sensitive()

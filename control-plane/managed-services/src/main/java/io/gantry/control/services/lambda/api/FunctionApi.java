@@ -93,6 +93,8 @@ public record FunctionApi(CodeUploads uploads) {
                         "KMSKeyArn",
                         "CapacityProviderConfig",
                         "DurableConfig",
+                        "AcceleratorConfig",
+                        "RuntimeConfig",
                         "VpcConfig.Ipv6AllowedForDualStack")
                 .withoutEffect("TracingConfig", "SnapStart", "EphemeralStorage");
     }

@@ -82,7 +82,10 @@ public record ScheduleApi(TargetValidator validator) {
                 .formerlyHashed()
                 .sensitive(Target.class, "Input")
                 .idempotentBy("ClientToken")
-                .rejects("KmsKeyArn");
+                .rejects(
+                        "KmsKeyArn",
+                        "Target.EventBridgePutEventsV2Parameters",
+                        "Target.EventBridgePutRawEventsParameters");
     }
 
     private static SdkPojo get(RequestContext context, GetScheduleRequest request) {

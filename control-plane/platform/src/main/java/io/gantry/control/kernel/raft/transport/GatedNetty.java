@@ -185,8 +185,7 @@ public final class GatedNetty implements RpcType {
 
     private static <T> T wrap(Class<T> type, T inner, Gated gated) {
         return proxy(type, (Object _, Method method, Object @Nullable [] arguments) -> {
-            boolean single = arguments != null && arguments.length == 1;
-            Object answer = single ? gated.answer(arguments[0]) : null;
+            Object answer = arguments != null && arguments.length == 1 ? gated.answer(arguments[0]) : null;
             return answer != null ? answer : invoke(inner, method, arguments);
         });
     }

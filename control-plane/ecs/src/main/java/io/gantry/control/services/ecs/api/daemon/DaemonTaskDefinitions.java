@@ -5,6 +5,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
+import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Tags;
 import io.gantry.control.services.ecs.api.definition.TaskDefinitionRules;
@@ -43,6 +44,9 @@ public final class DaemonTaskDefinitions {
     }
 
     public RegisterDaemonTaskDefinitionResponse register(RegisterDaemonTaskDefinitionRequest request) {
+        request.volumes()
+                .forEach(volume ->
+                        Members.reject(volume, "volumes.", ApiErrors::client, "logDriverVolumeConfiguration"));
         var checked = TaskDefinitionRules.check(DaemonForms.plain(request));
         DaemonTaskDefinition definition = DaemonForms.described(checked.definition()).toBuilder()
                 .registeredBy(EcsArns.of(log.state()).root())

@@ -72,7 +72,13 @@ public final class TaskDefinitionRules {
         containers();
         Placement.checkOwn(request.placementConstraints());
         ApiErrors.checkModel(request, ApiErrors::client);
-        Members.reject(request, "", ApiErrors::client, "proxyConfiguration", "inferenceAccelerators");
+        Members.reject(
+                request,
+                "",
+                ApiErrors::client,
+                "proxyConfiguration",
+                "inferenceAccelerators",
+                "trustedExecutionConfiguration");
         supportedValues();
         Roles.check(Roles.given(request.taskRoleArn()), ApiErrors::client);
         Roles.check(Roles.given(request.executionRoleArn()), ApiErrors::client);

@@ -182,7 +182,7 @@ public final class EcsTypes {
     private static ResourceHandler taskDefinition() {
         return ResourceHandler.of("AWS::ECS::TaskDefinition")
                 .model(RegisterTaskDefinitionRequest::builder)
-                .unsupported("ProxyConfiguration")
+                .unsupported("ProxyConfiguration", "TrustedExecutionConfiguration")
                 .tags("Tags")
                 .replacedByAllBut("Tags")
                 .create(context -> {
