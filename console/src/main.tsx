@@ -2,7 +2,7 @@ import "./shell/styleNonce";
 import "@mantine/core/styles.css";
 import "./style.css";
 import "./pages/pages.css";
-import { createTheme, MantineProvider } from "@mantine/core";
+import { createTheme, MantineProvider, v8CssVariablesResolver } from "@mantine/core";
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
 import { Router, type AroundNavHandler } from "wouter";
@@ -27,7 +27,8 @@ const navigateToTop: AroundNavHandler = (navigate, to, options) => {
 };
 
 createRoot(document.getElementById("root")!).render(
-    <MantineProvider theme={theme} defaultColorScheme="auto">
+    // The default colors of the light variants miss the contrast that WCAG AA asks for.
+    <MantineProvider theme={theme} cssVariablesResolver={v8CssVariablesResolver} defaultColorScheme="auto">
         <QueryClientProvider client={queries}>
             <Router base="/console" aroundNav={navigateToTop}>
                 <App />
