@@ -227,8 +227,8 @@ final class ServiceConnectProxyTest {
         settings = settings(AppProtocol.GRPC, 15);
         serve(fixture.named("blue"));
 
-        String answers = fixture.raw("GET / HTTP/1.1\r\nHost: back\r\n\r\n"
-                + "GET / HTTP/1.1\r\nHost: back\r\nUpgrade: h2c\r\nConnection: close\r\n\r\n");
+        String head = "GET / HTTP/1.1\r\nHost: back\r\n";
+        String answers = fixture.raw(head + "\r\n" + head + "Upgrade: h2c\r\nConnection: close\r\n\r\n");
 
         assertThat(answers.split("HTTP/1.1 200", -1)).hasSize(3);
     }
