@@ -157,7 +157,6 @@ public final class RdsOperations {
                         .on(cluster, restores::sourceName)
                         .withoutEffectBecause("a clone is a full copy", "RestoreType"),
                 service.write(ModifyDbClusterRequest.class, api::modify)
-                        .rejects("DBSubnetGroupName")
                         .on(cluster)
                         .sensitive("MasterUserPassword"))) {
             configures(each);
