@@ -89,13 +89,24 @@ prepare_bench() {
             require_commands etcd:etcd-server strace:strace
             require_engine
             ;;
-        start)
+        autoscale | database | function | queue | snapshot | stack | start)
             require_engine
             start_dockerd
             ;;
-        autoscale | database | function | queue | snapshot)
+        footprint)
+            if [[ " $* " == *' --engine'[\ =]'process '* ]]; then return; fi
             require_engine
             start_dockerd
+            ;;
+        scale)
+            if [[ " $* " != *' --fargate'[\ =]* ]]; then return; fi
+            require_commands ip:iproute2 nft:nftables conntrack:conntrack iptables:iptables
+            ;;
+        logs)
+            require_commands jq:jq
+            ;;
+        registry)
+            require_commands skopeo:skopeo
             ;;
         proxy)
             require_commands haproxy:haproxy wrk:wrk openssl:openssl
