@@ -6,7 +6,7 @@
 
     <groupId>io.gantry</groupId>
     <artifactId>gantry</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <packaging>pom</packaging>
     <name>Gantry</name>
     <description>Amazon ECS on your own machines</description>

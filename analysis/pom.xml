@@ -7,7 +7,7 @@
     <parent>
         <groupId>io.gantry</groupId>
         <artifactId>gantry</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0</version>
     </parent>
 
     <!-- Runs Error Prone and NullAway on all modules at once. With a compiler for each module, the JIT

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.gantry</groupId>
         <artifactId>gantry</artifactId>
-        <version>0.4.0</version>
+        <version>0.5.0</version>
     </parent>
 
     <artifactId>common</artifactId>

@@ -7,7 +7,7 @@
 # yours joins with "networks: [gantry]" and the targets n1:8700, n2:8700, n3:8700.
 
 x-control-plane: &control-plane
-  image: gantry/control-plane:${GANTRY_VERSION:-0.4.0}
+  image: gantry/control-plane:${GANTRY_VERSION:-0.5.0}
   restart: unless-stopped
   read_only: true
   stop_grace_period: 30s
@@ -19,7 +19,7 @@ x-node-settings: &node-settings
   GANTRY_ROOT_CREDENTIALS: /credentials/root
 
 x-worker: &worker
-  image: gantry/worker:${GANTRY_VERSION:-0.4.0}
+  image: gantry/worker:${GANTRY_VERSION:-0.5.0}
   restart: unless-stopped
   read_only: true
   stop_grace_period: 30s

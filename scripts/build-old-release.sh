@@ -10,6 +10,7 @@ case $release in
     0.1.0) commit=b6f47ad1064df0c833055f7899572c3e161979e5 ;;
     0.2.0) commit=aa3c737a3901253b4ca51e9706da9708e0b3bfdc ;;
     0.3.0) commit=d275ba15d7ce971720d4860dbfebf698451376da ;;
+    0.4.0) commit=4dcff8aa335cceb22550358b2cdba9f1d7bdac0a ;;
     *)
         printf 'There is no release %s.\n' "$release" >&2
         exit 2

@@ -231,7 +231,7 @@ install_vm() {
 # Builds the releases that UpgradeIT starts from, once.
 install_old_release() {
     local release target log
-    for release in 0.1.0 0.2.0 0.3.0; do
+    for release in 0.1.0 0.2.0 0.3.0 0.4.0; do
         target=$GANTRY_TEST_TOOLS/release-$release
         log=$GANTRY_HOME/logs/release-$release.log
         if [ -x "$target/gantry" ]; then continue; fi

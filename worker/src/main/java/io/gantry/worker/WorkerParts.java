@@ -97,7 +97,7 @@ import org.slf4j.LoggerFactory;
 final class WorkerParts implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkerParts.class);
     private static final String FARGATE_POOL = "gantry.fargate-pool";
-    private static final String VERSION = "0.4.0";
+    private static final String VERSION = "0.5.0";
     private static final long STOP_LIMIT_SECONDS = 1;
     private static final long MAX_ANNOUNCE_SECONDS = 15;
 

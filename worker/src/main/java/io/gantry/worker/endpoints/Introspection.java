@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the agent introspection API to operators on the machine. */
 final class Introspection {
-    private static final String VERSION = "Gantry worker - v0.4.0";
+    private static final String VERSION = "Gantry worker - v0.5.0";
 
     private final LocalTasks tasks;
     private final String cluster;

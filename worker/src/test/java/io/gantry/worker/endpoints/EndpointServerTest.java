@@ -364,7 +364,7 @@ class EndpointServerTest {
         says(
                 ask(introspectionPort, "GET", "/v1/metadata", ""),
                 200,
-                "{\"Cluster\":\"demo\",\"ContainerInstanceArn\":\"%s\",\"Version\":\"Gantry worker - v0.4.0\"}"
+                "{\"Cluster\":\"demo\",\"ContainerInstanceArn\":\"%s\",\"Version\":\"Gantry worker - v0.5.0\"}"
                         .formatted(INSTANCE));
         JsonNode recorded = json(captured("v1/tasks")).path("Tasks").path(0);
         JsonNode all = json(ask(introspectionPort, "GET", "/v1/tasks", "").body());

@@ -17,7 +17,7 @@ public record Release(String name, int level) {
      * The level of this program. Raised, with the next release, whenever commands, members with a meaning of their own,
      * tables or rules are added: the installation uses them once all its nodes know the level.
      */
-    public static final int LEVEL = 4;
+    public static final int LEVEL = 5;
 
     /** This very program. */
     public static final Release OWN = new Release(read(), LEVEL);
