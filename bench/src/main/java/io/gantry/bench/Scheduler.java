@@ -4,6 +4,7 @@ import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
@@ -41,7 +42,8 @@ record Scheduler(IdSource ids, RandomGenerator random) {
 
     private ClusterState fleet(int machines) {
         var founded = new Command.FoundRealm(PlacementMember.REALM);
-        ClusterState state = apply(ClusterState.EMPTY, founded);
+        ClusterState state =
+                apply(apply(ClusterState.EMPTY, new Command.RaiseLevel(FeatureLevel.LATEST.number())), founded);
         for (Command command : Fleet.cluster()) {
             state = apply(state, command);
         }

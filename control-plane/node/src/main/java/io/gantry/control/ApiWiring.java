@@ -129,6 +129,7 @@ final class ApiWiring {
                 site,
                 Modules.transferEndpoints(
                         modules, new TransferEndpoint.Context(authentication, authorizer, dispatcher, observer())),
+                () -> raft.state().awaitsMinimumLevel() ? StatusEndpoints.AWAITS_LEVEL : null,
                 virtualThreads,
                 config.limits().http()));
         node.closer.on(node.events::endStreams);

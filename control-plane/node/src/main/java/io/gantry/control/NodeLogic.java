@@ -11,7 +11,6 @@ import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
 import io.gantry.control.kernel.log.CommandLog;
-import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
@@ -72,7 +71,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * Starts everything that a node does by itself.
      *
      * @param logClock the time of the log
-     * @param commonLevel the highest feature level that all nodes know, if all of them answer
+     * @param commonLevel the highest feature level that all nodes know
      */
     public static NodeLogic start(
             NodeContext node, Clock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
@@ -90,7 +89,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         new Founding(commands, choices.identity()),
                         new DeadlineClock(commands, logClock, leader),
                         new PolicyKeeper(commands, choices.policy()),
-                        new LevelKeeper(commands, Release.OWN.level(), commonLevel),
+                        new LevelKeeper(commands, commonLevel),
                         modules.stream()
                                 .flatMap(module -> module.controllers().stream())
                                 .toList())

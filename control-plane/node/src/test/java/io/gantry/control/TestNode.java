@@ -118,15 +118,7 @@ public final class TestNode {
 
     /** The same with a domain for the names of load balancers. */
     public TestNode(State state, NodeContext.Storage storage, String dnsDomain) {
-        this(
-                state,
-                storage,
-                dnsDomain,
-                MachineProvider.NONE,
-                EngineSettings.DEFAULT,
-                new VirtualTime(),
-                Release.OWN.level(),
-                null);
+        this(state, storage, dnsDomain, MachineProvider.NONE, EngineSettings.DEFAULT, new VirtualTime(), null);
     }
 
     /** A node whose Auto Scaling groups get machines. */
@@ -136,32 +128,11 @@ public final class TestNode {
 
     /** The same with engines for queues and tables. */
     public TestNode(State state, MachineProvider machines, EngineSettings engines) {
-        this(
-                state,
-                NodeContext.Storage.inMemory(),
-                null,
-                machines,
-                engines,
-                new VirtualTime(),
-                Release.OWN.level(),
-                null);
-    }
-
-    /** A new installation whose other nodes know only an earlier feature level. */
-    public static TestNode atLevel(int level) {
-        return new TestNode(
-                State.EMPTY,
-                NodeContext.Storage.inMemory(),
-                null,
-                MachineProvider.NONE,
-                EngineSettings.DEFAULT,
-                new VirtualTime(),
-                level,
-                null);
+        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), null);
     }
 
     /** A new installation with an ACME authority. Its clock starts at the real time, which the authority has. */
-    public static TestNode withAcme(AcmeSettings acme, int level) {
+    public static TestNode withAcme(AcmeSettings acme) {
         return new TestNode(
                 State.EMPTY,
                 NodeContext.Storage.inMemory(),
@@ -169,7 +140,6 @@ public final class TestNode {
                 MachineProvider.NONE,
                 EngineSettings.DEFAULT,
                 new VirtualTime(System.currentTimeMillis()),
-                level,
                 acme);
     }
 
@@ -180,7 +150,6 @@ public final class TestNode {
             MachineProvider machines,
             EngineSettings engines,
             VirtualTime time,
-            int commonLevel,
             AcmeSettings acme) {
         this.acme = acme;
         this.engines = engines;
@@ -210,7 +179,7 @@ public final class TestNode {
         logic = NodeLogic.start(
                 context,
                 time,
-                () -> CompletableFuture.completedFuture(commonLevel),
+                () -> CompletableFuture.completedFuture(Release.OWN.level()),
                 new NodeLogic.Choices(
                         () -> identity,
                         Policy.DEFAULT.withSelectiveFencing(true),
@@ -373,14 +342,8 @@ public final class TestNode {
     /** The same without a snapshot, and with any object store and machines. */
     public TestNode successor(State state, NodeContext.Storage storage, MachineProvider machines, Duration outage) {
         var next = new TestNode(
-                state,
-                storage,
-                null,
-                machines,
-                engines,
-                new VirtualTime(time.nowMillis() + outage.toMillis()),
-                Release.OWN.level(),
-                acme);
+                state, storage, null, machines, engines, new VirtualTime(time.nowMillis() + outage.toMillis()), acme);
+
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;
     }

@@ -124,7 +124,7 @@ public final class ConvergenceCheck {
             return;
         }
         int desired = desired(service);
-        if (running < desired && state.level() >= Service.CAUSES_LEVEL && !exemptions.hasTrueReason(state, service)) {
+        if (running < desired && !exemptions.hasTrueReason(state, service)) {
             current.put(
                     "reason of " + service.key(),
                     "%s runs %d of %d tasks, and no event gives a true reason: %s"

@@ -15,9 +15,6 @@ final class CrashesAreReported implements Invariant {
 
     @Override
     public void applied(Step step) {
-        if (step.before().level() < 2) {
-            return;
-        }
         step.forEachTask((was, now) -> {
             if (was != null
                     && now != null

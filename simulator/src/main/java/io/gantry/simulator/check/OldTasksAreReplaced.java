@@ -21,9 +21,6 @@ final class OldTasksAreReplaced implements Invariant {
 
     @Override
     public void applied(Step step) {
-        if (step.before().level() < 2) {
-            return;
-        }
         var started = new TreeSet<ServiceKey>();
         step.forEachTask((was, now) -> {
             ServiceKey key = now == null ? null : now.service();

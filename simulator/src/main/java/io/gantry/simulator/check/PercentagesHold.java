@@ -16,7 +16,7 @@ final class PercentagesHold implements Invariant {
 
     @Override
     public void applied(Step step) {
-        if (!(step.command() instanceof CommitPlan plan) || step.before().level() < 2) {
+        if (!(step.command() instanceof CommitPlan plan)) {
             return;
         }
         Service service = step.before().services().get(plan.service());

@@ -27,7 +27,7 @@ final class TasksMoveOn implements Invariant {
             if (was != null) {
                 check(was, now);
             }
-            if (was != null && now != null && step.before().level() >= LastStatus.MONOTONIC_LEVEL) {
+            if (was != null && now != null) {
                 checkDescribed(was, now);
             }
         });

@@ -48,7 +48,7 @@ final class Balancers {
             if (ElbState.LISTENERS.find(state, LISTENER) != null) {
                 return;
             }
-            if (state.realm() != null && state.level() >= 2 && node.role().leading()) {
+            if (state.realm() != null && node.role().leading()) {
                 String vpc = DefaultVpc.id(state);
                 Stream.of(balancer(vpc), group(BLUE, vpc), group(GREEN, vpc), listener())
                         .forEach(row -> {

@@ -138,10 +138,6 @@ public final class FaultCalls {
                     "There is no operation '%s'; names are written as in RunTask or ecs:RunTask, and may end with *."
                             .formatted(fault.operation()));
         }
-        if (fault.operation().contains(":") && replica.state().level() < 2) {
-            throw OperatorRefused.invalid(
-                    "An operation can have a service prefix once all nodes are upgraded (feature level 2).");
-        }
         String error = fault.error();
         if (error != null
                 && !error.equals(RequestFault.CONNECTION_RESET)

@@ -101,8 +101,8 @@ public record JoinCalls(
         }
         JoinToken token = JoinToken.generate(role, authority().certificate(), random);
         State state = Subjects.fresh(replica).state();
-        if (state.realm() == null || state.level() < JoinGrant.LEVEL) {
-            throw OperatorRefused.unavailable("Join tokens need a founded installation at feature level 2.");
+        if (state.realm() == null) {
+            throw OperatorRefused.unavailable("Join tokens need a founded installation.");
         }
         long expiresAt = nowMillis(state) + seconds * 1_000;
         var grant =
@@ -138,9 +138,6 @@ public record JoinCalls(
             throw OperatorRefused.invalid(String.valueOf(malformed.getMessage()));
         }
         State state = Subjects.fresh(replica).state();
-        if (state.level() < JoinGrant.REVOKE_LEVEL) {
-            throw OperatorRefused.conflict("Revoking a join token needs feature level 3: upgrade all nodes first.");
-        }
         for (JoinGrant grant : validGrants(state)) {
             if (grant.id().equalsIgnoreCase(wanted) || grant.hash().equals(wanted)) {
                 new SubmittedCall(commands).accept(new JoinGrant.Revoke(grant.hash()));

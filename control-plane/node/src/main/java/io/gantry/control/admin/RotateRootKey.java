@@ -35,9 +35,6 @@ public record RotateRootKey(Replica replica, CommandLog commands, RandomGenerato
         if (identity == null || !identity.rootKey().id().equals(caller.accessKey())) {
             throw OperatorRefused.denied("Only the current root key may rotate the root key.");
         }
-        if (state.level() < 2) {
-            throw OperatorRefused.conflict("Keys can be rotated once all nodes are upgraded.");
-        }
         AccessKey key = AccessKeys.generate(random);
         new SubmittedCall(commands).accept(new RootKeys.Rotate(caller.accessKey(), key, grace.toMillis()));
         return JsonNodeFactory.instance

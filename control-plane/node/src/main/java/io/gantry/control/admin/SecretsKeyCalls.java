@@ -37,9 +37,6 @@ public record SecretsKeyCalls(NodeContext node) {
     }
 
     private JsonNode rotate() {
-        if (state().level() < 2) {
-            throw OperatorRefused.conflict("Keys can be rotated once all nodes are upgraded.");
-        }
         try {
             String fingerprint = node.keyring().generateOnAllNodes().fingerprint();
             submit(new EncryptedValues.ActivateKey(fingerprint));

@@ -6,6 +6,8 @@ import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.RaftStats;
 import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.state.FeatureLevel;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.metrics.Audience;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.metrics.ScrapeTargets;
@@ -21,6 +23,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What operators and their probes ask a node with a plain GET. */
 public final class StatusEndpoints {
+    /** Why a node serves nothing while {@link State#awaitsMinimumLevel}. */
+    public static final String AWAITS_LEVEL =
+            "The data is of a release before %s. It is served once a majority of the nodes runs this release, and none runs the older one."
+                    .formatted(FeatureLevel.MINIMUM.release());
+
     private final String node;
     private final RaftNode raft;
     private final Metrics metrics;
@@ -78,6 +85,9 @@ public final class StatusEndpoints {
                     behind > 0 && !stats.leader().isEmpty()
                             ? "not ready: catching up, " + behind + " entries behind\n"
                             : "not ready: there is no quorum\n");
+        }
+        if (raft.state().awaitsMinimumLevel()) {
+            return text(503, "not ready: " + AWAITS_LEVEL + '\n');
         }
         // Restored nodes can answer reads while they wait for the other founders.
         return raft.isFounding() || raft.state().realm() == null

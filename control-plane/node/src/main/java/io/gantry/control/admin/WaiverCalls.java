@@ -33,9 +33,6 @@ public record WaiverCalls(NodeContext node, ApiCatalog catalog, List<ServiceModu
         List<String> names =
                 names(request).stream().map(this::validate).distinct().toList();
         State root = current();
-        if (root.level() < Waivers.LEVEL) {
-            throw OperatorRefused.invalid("Waivers can be added once all control-plane nodes have been upgraded.");
-        }
         try {
             return addMissing(names, root);
         } catch (OperatorRefused raced) {

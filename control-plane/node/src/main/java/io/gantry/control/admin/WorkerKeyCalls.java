@@ -73,9 +73,6 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
             throw OperatorRefused.invalid("A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
         }
         State state = Subjects.fresh(replica).state();
-        if (state.level() < WorkerKeyCommand.LEVEL) {
-            throw OperatorRefused.conflict("Workers' keys need feature level 2: upgrade all nodes first.");
-        }
         AccessKey key = AccessKeys.generate(random);
         submit(state, region, new WorkerKeyCommand.Create(key, name, cluster, otherAccounts, instance));
         return key;

@@ -135,9 +135,6 @@ public final class ConsoleSessions {
     }
 
     private void submit(Command command) {
-        if (replica.state().level() < ConsoleGrant.LEVEL) {
-            throw OperatorRefused.unavailable("The console is available once all nodes run this release.");
-        }
         Reply reply;
         try {
             reply = commands.submit(command)

@@ -27,7 +27,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** The operator calls of {@code gantry tls}. Any node answers them. */
 public final class TlsCalls {
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final int MIN_LEVEL = 2;
 
     private final Replica replica;
     private final RaftMemberCalls membership;
@@ -99,9 +98,6 @@ public final class TlsCalls {
             replica.catchUp().join();
         } catch (CompletionException | LogUnavailable noQuorum) {
             throw OperatorRefused.unavailable("There is no quorum.");
-        }
-        if (ClusterState.of(replica.state()).level() < MIN_LEVEL) {
-            throw OperatorRefused.conflict("TLS needs feature level 2: upgrade all nodes first.");
         }
         if (membership.isChanging()) {
             throw OperatorRefused.conflict("The members are changing; repeat the command afterwards.");

@@ -71,11 +71,8 @@ class FaultCallsTest {
     }
 
     @Test
-    void aServicePrefixNeedsFeatureLevelTwo() {
-        String request = "{'operation':'ecs:RunTask','latency':'1s'}";
-        assertThatThrownBy(() -> call("faults-add", request)).hasMessageContaining("level 2");
-        var _ = log.submit(new Command.RaiseLevel(2)).join();
-        call("faults-add", request);
+    void anOperationCanHaveAServicePrefix() {
+        call("faults-add", "{'operation':'ecs:RunTask','latency':'1s'}");
         assertThat(only().operation()).isEqualTo("ecs:RunTask");
     }
 

@@ -215,10 +215,4 @@ Resources:
                 .hasMessageContaining("Use the name that the error gives");
         assertThat(call("waivers")).isEmpty();
     }
-
-    @Test
-    void waiversWaitForAllNodes() {
-        node = TestNode.atLevel(3);
-        assertThatThrownBy(() -> call("waivers-add", "logs:kmsKeyId")).hasMessageContaining("upgraded");
-    }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.log.Replica;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.services.ecs.core.CoreFixture;
@@ -206,7 +205,6 @@ class WhyTest {
 
     @Test
     void aServiceWithAStrategyOfFargateNeedsNoProviderInItsCluster() {
-        fixture.apply(new Command.RaiseLevel(4));
         var fargate = CapacityProviderStrategyItem.builder()
                 .capacityProvider("FARGATE")
                 .weight(1)
@@ -219,7 +217,6 @@ class WhyTest {
 
     @Test
     void aPlanFailsIfTheDefinitionLacksWhatTheBalancerNeeds() {
-        fixture.apply(new Command.RaiseLevel(4));
         var balancer = LoadBalancer.builder()
                 .targetGroupArn("group")
                 .containerName("main")

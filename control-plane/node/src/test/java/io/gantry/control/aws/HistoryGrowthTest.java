@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.control.LoggedBytes;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.core.EncryptedValues;
-import io.gantry.control.kernel.state.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,22 +193,5 @@ final class HistoryGrowthTest {
                 young, old, id -> iam.createPolicyVersion(r -> r.policyArn(id).policyDocument(document)));
 
         assertThat(iam.listPolicyVersions(r -> r.policyArn(old)).versions()).hasSize(5);
-    }
-
-    @Test
-    void belowFeatureLevel3OnlyOlderCommandsAreLogged() {
-        var older = TestNode.atLevel(2);
-        var ssm = older.client(SsmClient.builder());
-        var secrets = older.client(SecretsManagerClient.builder());
-        var levels = new ArrayList<Integer>();
-        older.log.observer = command -> levels.add(Schema.installed().levelOf(command));
-
-        putVersions(ssm, "p", 10);
-        ssm.labelParameterVersion(r -> r.name("p").parameterVersion(2L).labels("live"));
-        putVersions(secrets, "s", 10);
-        secrets.updateSecret(r -> r.secretId("s").description("changed"));
-
-        assertThat(levels).hasSize(23).containsOnly(2);
-        assertThat(ssm.getParameter(r -> r.name("p:live")).parameter().value()).isEqualTo("v2");
     }
 }

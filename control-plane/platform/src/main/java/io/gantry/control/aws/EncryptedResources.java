@@ -110,7 +110,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
         var added = new ArrayList<Value>();
         change.values().forEach((version, value) -> added.addAll(newValue(state, valueId(row, version), value)));
         Resource<M> old = type.find(state, row.id());
-        if (old == null || old.version() != row.version() || state.level() < VersionHistory.LEVEL) {
+        if (old == null || old.version() != row.version()) {
             return Command.Atomic.of(List.of(updateValues(row, added), new ResourceCommands.PutResource(row)));
         }
         Command append = VersionHistory.Append.between(old, row, added);
@@ -134,9 +134,6 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
     private List<Value> newValue(View state, String id, byte[] plaintext) {
         if (state.get(EncryptedValues.TABLE, id) != null) {
             return List.of();
-        }
-        if (state.level() < 2) {
-            throw AwsErrors.of(encryptionError, "Values can be stored once all nodes have been upgraded.");
         }
         NodeContext node = context.node();
         try {

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * {@code GENERATION:BASE64}, where the generation names its data key.
  */
 public final class FieldCipher {
-    private static final int LEVEL = 3;
     private static final int KEY_BYTES = 32;
     private static final String OWNER = "fields/";
 
@@ -77,11 +76,6 @@ public final class FieldCipher {
 
     public static boolean isDataKey(Value value) {
         return value.id().startsWith(OWNER);
-    }
-
-    /** Whether all nodes can read encrypted fields. */
-    public boolean isEnabled() {
-        return state.get().level() >= LEVEL;
     }
 
     /** The ciphertext is valid only with the same {@code binding}. */

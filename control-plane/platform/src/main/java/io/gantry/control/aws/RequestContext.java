@@ -90,13 +90,6 @@ public final class RequestContext {
         };
     }
 
-    /** Rejects a request that would store what the nodes of an earlier release cannot read. */
-    public void requireLevel(int level, ErrorType error) {
-        error.unless(
-                state().level() >= level,
-                "This request can be served once all control-plane nodes have been upgraded.");
-    }
-
     /** The reply to an earlier attempt of this request, or null. */
     public @Nullable Reply earlierReply() {
         Token call = log.call();

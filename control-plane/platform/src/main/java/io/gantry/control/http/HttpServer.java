@@ -117,10 +117,26 @@ public final class HttpServer implements AutoCloseable {
             OperatorApi operators,
             ExecutorService virtualThreads,
             HttpLimits limits) {
-        this(vertx, host, port, dispatcher, pages, upgrades, operators, null, List.of(), virtualThreads, limits);
+        this(
+                vertx,
+                host,
+                port,
+                dispatcher,
+                pages,
+                upgrades,
+                operators,
+                null,
+                List.of(),
+                () -> null,
+                virtualThreads,
+                limits);
     }
 
-    /** Listens, and also serves a site and streamed requests. */
+    /**
+     * Listens, and also serves a site and streamed requests.
+     *
+     * @param unavailable why the node serves nothing but its pages; null while it serves. Called on event loops
+     */
     public HttpServer(
             Vertx vertx,
             String host,
@@ -131,6 +147,7 @@ public final class HttpServer implements AutoCloseable {
             OperatorApi operators,
             @Nullable Site site,
             List<TransferEndpoint> transfers,
+            Supplier<@Nullable String> unavailable,
             ExecutorService virtualThreads,
             HttpLimits limits) {
         this.vertx = vertx;
@@ -143,6 +160,7 @@ public final class HttpServer implements AutoCloseable {
                 operators,
                 site,
                 transfers,
+                unavailable,
                 virtualThreads,
                 connections,
                 new RequestBudget(limits.bufferBytes()),

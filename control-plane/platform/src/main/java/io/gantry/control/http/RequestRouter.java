@@ -43,6 +43,7 @@ record RequestRouter(
         OperatorApi operators,
         @Nullable Site site,
         List<TransferEndpoint> transfers,
+        Supplier<@Nullable String> unavailable,
         ExecutorService virtualThreads,
         ConnectionLimiter connections,
         RequestBudget requests,
@@ -68,6 +69,12 @@ record RequestRouter(
                             "The request has more than " + MAX_HEADERS + " headers."));
             return;
         }
+        Page page = !isRelayed(request) && HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
+        String reason = page == null ? unavailable.get() : null;
+        if (reason != null) {
+            reject(request, HttpErrors.reply(503, "ServiceUnavailable", reason));
+            return;
+        }
         Upgrade upgrade = !isRelayed(request) && request.canUpgradeToWebSocket() ? upgrades.get(request.path()) : null;
         if (upgrade != null && !connections.acceptsWebSocket()) {
             reject(
@@ -80,7 +87,6 @@ record RequestRouter(
             upgrade.open(request);
             return;
         }
-        Page page = !isRelayed(request) && HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
         HttpRequest head = Requests.received(request);
         TransferEndpoint endpoint = transferEndpoint(head, page != null);
         if (endpoint != null && (endpoint.isAwsApi() || !isRelayed(request))) {

@@ -106,8 +106,6 @@ public final class HazelcastLiveStore implements LiveStore {
         network.getJoin().getMulticastConfig().setEnabled(false);
         network.getJoin().getTcpIpConfig().setEnabled(true).setMembers(members);
         config.addMapConfig(volatileMap("heartbeat"));
-        // Nodes of earlier releases write this map during an upgrade, and its entries must expire.
-        config.addMapConfig(volatileMap("utilisation"));
         config.addMapConfig(volatileMap("health").setTimeToLiveSeconds(HEALTH_KEPT_SECONDS));
         return new HazelcastLiveStore(config, host, tls);
     }

@@ -76,6 +76,7 @@ class Http2Test implements TransferEndpoint {
                 new OperatorApi(Authentication.none(), Map.of(), Map.of()),
                 null,
                 List.of(this),
+                () -> null,
                 threads,
                 new HttpLimits(1 << 20, connections, 1, timeout));
         connection = connect();

@@ -42,6 +42,7 @@ class TransferTest implements TransferEndpoint {
             new OperatorApi(Authentication.none(), Map.of(), Map.of()),
             null,
             List.of(this),
+            () -> null,
             threads,
             new HttpLimits(1 << 20, 10, 1, Duration.ofMinutes(1)));
     private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());

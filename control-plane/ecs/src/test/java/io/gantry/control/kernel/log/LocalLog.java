@@ -23,7 +23,7 @@ public final class LocalLog extends MemoryLog {
     public volatile State lagging;
 
     public LocalLog(Clock clock) {
-        this(clock, State.EMPTY);
+        this(clock, TestStates.current());
     }
 
     /** Starts from an existing state. */

@@ -21,12 +21,17 @@ public final class VirtualLog implements CommandLog, Replica {
     private final List<Listener> listeners = new ArrayList<>();
     private final List<Consumer<Role>> roleListeners = new ArrayList<>();
     private final List<Command> applied = new ArrayList<>();
-    private State state = State.EMPTY;
+    private State state;
     private Role role = new Role(1, "n1", true);
     private boolean failing;
 
     public VirtualLog(VirtualTime time) {
+        this(time, TestStates.current());
+    }
+
+    public VirtualLog(VirtualTime time, State state) {
         this.time = time;
+        this.state = state;
     }
 
     /** Everything applied so far, in order. */

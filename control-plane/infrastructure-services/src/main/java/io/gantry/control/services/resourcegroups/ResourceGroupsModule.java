@@ -84,7 +84,6 @@ public record ResourceGroupsModule(NodeContext node) implements ServiceModule {
     }
 
     private static SdkPojo create(RequestContext context, CreateGroupRequest request) {
-        context.requireLevel(StoredResourceGroup.LEVEL, INVALID);
         INVALID.unless(request.resourceQuery() != null, "A group needs a ResourceQuery.");
         Group group = ModelCopy.into(Group.builder(), request)
                 .groupArn(GROUP.arn(context.region(), request.name()))

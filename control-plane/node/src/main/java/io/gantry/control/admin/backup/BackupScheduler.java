@@ -41,7 +41,6 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
     private static final Duration MARKER_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
-    private static final int FEATURE_LEVEL = 2;
 
     private final NodeContext node;
     private final BlobStore blobs;
@@ -93,7 +92,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
 
     void reconcile() {
         State state = node.replica().state();
-        if (state.level() < FEATURE_LEVEL || state.realm() == null) {
+        if (state.realm() == null || state.awaitsMinimumLevel()) {
             return;
         }
         long now = node.clock().nowMillis();
@@ -217,9 +216,6 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
 
     @Override
     public OperatorDownload.Content open(JsonNode request) {
-        if (node.replica().state().level() < FEATURE_LEVEL) {
-            throw OperatorRefused.conflict("Backups can be created once all nodes are upgraded.");
-        }
         try {
             byte[] manifest = create().encode();
             return out -> out.write(manifest);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.table.SortedTable;
 import io.gantry.control.admin.StatusEndpoints;
+import io.gantry.control.kernel.log.TestStates;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -38,17 +40,15 @@ class BackupTest {
     Path directory;
 
     private Path file = Path.of("");
-    private State state = State.EMPTY;
+    private State state = TestStates.at(FeatureLevel.MINIMUM);
 
     @BeforeEach
     void save() throws IOException {
         file = directory.resolve("saved");
         var random = new RandomCommands(4);
         for (int i = 0; i < 1_000; i++) {
-            Command command = random.next(state);
-            if (!(command instanceof Command.RaiseLevel)) {
-                state = Transitions.apply(state, command, 1_000_000L + i * 100L).state();
-            }
+            state = Transitions.apply(state, random.next(state), 1_000_000L + i * 100L)
+                    .state();
         }
         write(new SnapshotImage(7, 4_711, state, DeduplicationTable.NONE));
     }
@@ -62,8 +62,8 @@ class BackupTest {
     @Test
     void aFileTellsWhatIsInIt() throws IOException {
         Backup.Summary summary = Backup.inspect(file);
-        // The state is at feature level 1, which the previous release must be able to read.
-        assertThat(summary.format()).isEqualTo(1);
+        // The state is at the level of the previous release, which must be able to read it.
+        assertThat(summary.format()).isEqualTo(FeatureLevel.MINIMUM.number());
         assertThat(summary.release()).isEqualTo(Release.OWN.name()).matches("\\d+\\.\\d+\\..*");
         assertThat(summary.level()).isEqualTo(state.level());
         assertThat(summary.region()).isEqualTo("us-east-1");
@@ -113,10 +113,10 @@ class BackupTest {
 
     @Test
     void aStateThatIsMoreThanThisReleaseKnowsIsRefused() throws IOException {
-        var raise = new Command.RaiseLevel(Release.LEVEL + 1);
+        var raise = new Command.RaiseLevel(Release.OWN.level() + 1);
         write(new SnapshotImage(1, 1, Transitions.apply(state, raise, 0).state(), DeduplicationTable.NONE));
         assertThatThrownBy(() -> Backup.restore(file, List.of(directory("n"))))
-                .hasMessageContaining("feature level " + (Release.LEVEL + 1))
+                .hasMessageContaining("feature level " + (Release.OWN.level() + 1))
                 .hasMessageContaining("does not know");
         assertThat(directory("n")).doesNotExist();
     }

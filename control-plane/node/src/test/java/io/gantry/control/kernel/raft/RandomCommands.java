@@ -11,6 +11,7 @@ import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.aws.core.RequestFault;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.State;
@@ -102,6 +103,9 @@ public final class RandomCommands {
 
     Command next(State state) {
         time.advance(STEP);
+        if (!FeatureLevel.MINIMUM.isIn(state.level())) {
+            return new Command.RaiseLevel(FeatureLevel.LATEST.number());
+        }
         if (state.realm() == null) {
             return found();
         }

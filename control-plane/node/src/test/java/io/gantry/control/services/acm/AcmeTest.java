@@ -9,7 +9,6 @@ import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.core.EncryptedValues;
-import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.metrics.HeadroomReport;
 import io.gantry.control.services.acm.core.AcmState;
@@ -59,8 +58,7 @@ class AcmeTest {
     void start(@TempDir Path directory) throws Exception {
         servers = new PublicServers(() -> node.log.state());
         pebble = new Pebble(directory, servers.dnsPort);
-        node = TestNode.withAcme(
-                pebble.settings("example.test, " + OTHER_ACCOUNT + "=other.example.test"), Release.OWN.level());
+        node = TestNode.withAcme(pebble.settings("example.test, " + OTHER_ACCOUNT + "=other.example.test"));
     }
 
     @AfterEach

@@ -8,7 +8,6 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.control.TestNode;
 import io.gantry.control.config.ControlPlaneConfig;
-import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsMode;
@@ -37,7 +36,7 @@ import software.amazon.awssdk.services.route53.Route53Client;
 /** The settings of ACME, and what happens before the first network call. */
 @SuppressWarnings("unchecked") // The SDK takes arrays of generic consumers.
 class PendingCertificatesTest {
-    private final TestNode node = TestNode.withAcme(settings(Map.of()), Release.OWN.level());
+    private final TestNode node = TestNode.withAcme(settings(Map.of()));
     private final AcmClient acm = node.client(AcmClient.builder());
 
     private static AcmeSettings settings(Map<String, String> changed) {
@@ -107,13 +106,6 @@ class PendingCertificatesTest {
                 "ValidationException",
                 "but not other.test",
                 () -> acm.requestCertificate(r -> r.domainName("example.test").subjectAlternativeNames("other.test")));
-    }
-
-    @Test
-    void aRequestWaitsForTheUpgradeOfAllNodes() {
-        AcmClient old = TestNode.withAcme(settings(Map.of()), 3).client(AcmClient.builder());
-        assertRejected(
-                "ValidationException", "upgraded", () -> old.requestCertificate(r -> r.domainName("example.test")));
     }
 
     @Test

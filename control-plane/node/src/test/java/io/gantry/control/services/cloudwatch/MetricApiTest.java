@@ -4,23 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.gantry.common.model.IdSource;
-import io.gantry.common.time.VirtualTime;
-import io.gantry.common.time.Waiting;
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
-import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.live.LocalLiveStore;
 import io.gantry.control.services.cloudwatch.core.MetricSegment;
 import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.cloudwatch.core.SegmentPlanner;
-import io.gantry.control.services.cloudwatch.store.MetricStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +21,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -297,34 +288,5 @@ class MetricApiTest {
 
         restored.deleteDashboards(r -> r.dashboardNames("main"));
         assertThat(restored.listDashboards().dashboardEntries()).isEmpty();
-    }
-
-    @Test
-    void nothingIsStoredBeforeAllNodesAreUpgraded() throws IOException {
-        var time = new VirtualTime();
-        var log = new LocalLog(time, State.EMPTY);
-        var random = new Random(1);
-        var old = new NodeContext(
-                "n1",
-                log,
-                log,
-                new LocalLiveStore(),
-                time,
-                new IdSource(time, random),
-                random,
-                new NodeContext.Loops(time, time, time),
-                Waiting.BLOCKING,
-                NodeContext.Storage.inMemory(),
-                Keyring.inMemory());
-        MetricStore.start(old);
-        old.metrics()
-                .record(
-                        new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                        MetricId.of("AWS/ECS", "CPUReservation"),
-                        StandardUnit.PERCENT,
-                        time.nowMillis(),
-                        Statistics.of(1));
-        time.advance(Duration.ofMinutes(2));
-        assertThat(old.storage().blobs().list("metrics-")).isEmpty();
     }
 }

@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.admin.SecretsKeyCalls;
-import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.raft.codec.Records;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
 import io.gantry.control.kernel.resource.ResourceCommands;
-import io.gantry.control.kernel.state.Command;
-import io.gantry.control.kernel.state.State;
-import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
-import io.gantry.control.services.eventbridge.invoke.TargetEncryption;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sns.core.SubscriptionRow;
 import java.io.IOException;
@@ -224,15 +219,6 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         assertThat(other.listTargetsByRule(r -> r.rule("r")).targets()).containsExactly(TARGET);
         pass(65);
         assertThat(log).contains("events.enqueue").doesNotContain(SECRET);
-    }
-
-    @Test
-    void nothingIsEncryptedBelowFeatureLevel3() {
-        State state =
-                Transitions.apply(State.EMPTY, new Command.RaiseLevel(2), 1).state();
-        var encryption = new TargetEncryption(new FieldCipher(node.context.keyring(), state));
-        var row = new RuleRow.RuleTarget(TARGET, null, null);
-        assertThat(encryption.encrypt(row)).isEqualTo(row);
     }
 
     @Test

@@ -69,16 +69,7 @@ final class LambdaTest {
     }
 
     @Test
-    void aRuntimeThatOlderNodesLackWaitsForTheUpgrade() {
-        TestNode old = TestNode.atLevel(3);
-        LambdaClient client = old.client(LambdaClient.builder());
-        String trusted = TestFunctions.role(old, "lambda");
-        client.createFunction(function("f", trusted));
-        assertThatThrownBy(() -> client.createFunction(function("g", trusted).andThen(r -> r.runtime("nodejs26.x"))))
-                .hasMessageContaining("upgraded");
-        assertThatThrownBy(() -> client.updateFunctionConfiguration(
-                        r -> r.functionName("f").runtime("java11.al2023")))
-                .hasMessageContaining("upgraded");
+    void aRuntimeThatOnlyTheModelListsIsAccepted() {
         assertThat(lambda.createFunction(function("g", role).andThen(r -> r.runtime("python3.15")))
                         .runtimeAsString())
                 .isEqualTo("python3.15");

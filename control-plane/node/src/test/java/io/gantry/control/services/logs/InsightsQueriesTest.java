@@ -277,11 +277,7 @@ class InsightsQueriesTest {
     }
 
     @Test
-    void savedQueriesWaitForTheUpgradeAndCanBeChanged() {
-        assertThatThrownBy(() -> TestNode.atLevel(3)
-                        .client(CloudWatchLogsClient.builder())
-                        .putQueryDefinition(r -> r.name("a").queryString("limit 1")))
-                .hasMessageContaining("upgraded");
+    void savedQueriesCanBeChanged() {
         String id = logs.putQueryDefinition(
                         r -> r.name("a").queryString("limit 1").logGroupNames("web"))
                 .queryDefinitionId();

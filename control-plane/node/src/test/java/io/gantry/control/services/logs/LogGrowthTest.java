@@ -7,9 +7,11 @@ import io.gantry.control.TestNode;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.log.LocalLog;
+import io.gantry.control.kernel.log.TestStates;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.controller.LogMaintenance;
@@ -74,16 +76,15 @@ class LogGrowthTest {
 
     @Test
     void eventsOfAnEarlierFeatureLevelStayAndCount() {
-        var log = new LocalLog(node.time);
+        var log = new LocalLog(node.time, TestStates.at(FeatureLevel.V2));
         for (Command command : List.of(
-                new Command.RaiseLevel(2),
                 new ResourceCommands.PutResource(
                         Resource.of("g", LogGroup.builder().logGroupName("g").build())),
                 new LogCommands.CreateStream("g", "a"),
                 new LogCommands.CreateStream("g", "b"),
                 append("a", 85_000),
                 append("b", 10_000),
-                new Command.RaiseLevel(3))) {
+                new Command.RaiseLevel(FeatureLevel.LATEST.number()))) {
             assertThat(log.submit(command).join().reply()).isNotInstanceOf(Reply.Rejection.class);
         }
         assertThat(log.submit(append("b", 1)).join().reply()).isInstanceOf(Reply.Rejected.class);

@@ -13,7 +13,6 @@ import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
-import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +60,6 @@ public final class Operation<Q extends SdkPojo> {
     private Level level;
     private @Nullable String clientToken;
     private boolean hashed = true;
-    private boolean formerlyHashed;
     private boolean authorizedByHandler;
     private boolean rootRestricted;
     private volatile @Nullable List<String> waivable;
@@ -201,8 +199,7 @@ public final class Operation<Q extends SdkPojo> {
     }
 
     /**
-     * Holds secrets or bulk data, so its call token has no hash of the request. That changes the token, so a released
-     * write also needs {@link #formerlyHashed}.
+     * Holds secrets or bulk data, so its call token has no hash of the request.
      *
      * @param hidden members that the audit log hides, besides those that the model marks
      */
@@ -220,12 +217,6 @@ public final class Operation<Q extends SdkPojo> {
     /** Derives the {@linkplain MemberRules rule} of each member that has no other from its name. */
     public Operation<Q> otherMembers(UnaryOperator<String> rule) {
         members.deriveOthers(rule);
-        return this;
-    }
-
-    /** An earlier release stored the call tokens of this sensitive write with a hash. */
-    public Operation<Q> formerlyHashed() {
-        formerlyHashed = true;
         return this;
     }
 
@@ -357,24 +348,15 @@ public final class Operation<Q extends SdkPojo> {
 
     /** Tokens are stored, so their text must not change. */
     RequestContext open(RequestContexts contexts, Caller caller, Q request) {
-        AccountRegion region = contexts.regionOf(caller);
+        return contexts.writing(caller, contexts.regionOf(caller), callToken(caller, request));
+    }
+
+    private @Nullable Token callToken(Caller caller, Q request) {
         String scope = service.protocol().signingName() + ':' + type.getSimpleName();
-        Token original = hashed || formerlyHashed
-                ? CallTokens.of(scope, caller, request)
-                : CallTokens.ofSensitive(scope, caller);
-        RequestContext context = contexts.writing(caller, region, original);
-        boolean byContent = clientToken != null
-                && !RequestMembers.text(request, clientToken).isEmpty();
-        // An older node knows only the original token. It may get a retry, or have got the call.
-        if (!(byContent || formerlyHashed)
-                || contexts.node().replica().state().level() < 3
-                || context.earlierReply() != null) {
-            return context;
+        if (clientToken != null && !RequestMembers.text(request, clientToken).isEmpty()) {
+            return CallTokens.ofContent(
+                    scope, caller, service.redaction().of(request).toString());
         }
-        Token current = byContent
-                ? CallTokens.ofContent(
-                        scope, caller, service.redaction().of(request).toString())
-                : CallTokens.ofSensitive(scope, caller);
-        return contexts.writing(caller, region, current);
+        return hashed ? CallTokens.of(scope, caller, request) : CallTokens.ofSensitive(scope, caller);
     }
 }

@@ -2,7 +2,7 @@ package io.gantry.control.aws.audit;
 
 import io.gantry.common.config.Amount;
 import io.gantry.common.time.Clock;
-import io.gantry.control.aws.api.Redaction;
+import io.gantry.control.aws.audit.migration.KeySecrets;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
@@ -94,17 +94,8 @@ final class AuditDownload implements OperatorDownload {
     }
 
     private static void write(String line, OutputStream out) throws IOException {
-        out.write(redacted(line).getBytes(StandardCharsets.UTF_8));
+        out.write(KeySecrets.hide(line).getBytes(StandardCharsets.UTF_8));
         out.write('\n');
-    }
-
-    /** Files of feature level 1 hold the secrets of created access keys. */
-    private static String redacted(String line) {
-        if (!line.contains("\"create-key\"")) {
-            return line;
-        }
-        JsonNode call = JsonMapper.shared().readTree(line);
-        return Redaction.hide(call.path("responseElements"), "secret") ? call.toString() : line;
     }
 
     /** Bytes that are no text, as after a crash, spoil their own line only. */

@@ -40,10 +40,6 @@ public record ContentLog(CommandLog commands, Replica replica, Waiting waiting, 
     private void createKey() throws StoreException {
         await(replica.catchUp());
         State state = replica.state();
-        if (state.level() < 2) {
-            throw new StoreException(
-                    StoreException.Kind.UNAVAILABLE, "Content can be stored once all nodes have been upgraded.", null);
-        }
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
         EncryptionKey secretsKey = keyring.forEncryption(EncryptedValues.fingerprintInUse(state));

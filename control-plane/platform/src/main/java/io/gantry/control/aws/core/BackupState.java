@@ -1,6 +1,7 @@
 package io.gantry.control.aws.core;
 
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -86,11 +87,11 @@ public final class BackupState {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(BACKUPS, CLAIM)
-                .command("store.claim", 2, ClaimStore.class, BackupState::claimStore)
-                .command("store.importBackups", 2, ImportBackups.class, BackupState::importBackups)
-                .command("store.startBackup", 2, StartBackup.class, BackupState::start)
-                .command("store.completeBackup", 2, CompleteBackup.class, BackupState::complete)
-                .command("store.removeBackups", 2, RemoveBackups.class, BackupState::remove)
+                .command("store.claim", FeatureLevel.V2, ClaimStore.class, BackupState::claimStore)
+                .command("store.importBackups", FeatureLevel.V2, ImportBackups.class, BackupState::importBackups)
+                .command("store.startBackup", FeatureLevel.V2, StartBackup.class, BackupState::start)
+                .command("store.completeBackup", FeatureLevel.V2, CompleteBackup.class, BackupState::complete)
+                .command("store.removeBackups", FeatureLevel.V2, RemoveBackups.class, BackupState::remove)
                 .onRestore(BackupState::markRestored);
     }
 

@@ -1,6 +1,7 @@
 package io.gantry.control.aws.core;
 
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -22,7 +23,6 @@ public record ConsoleGrant(
         String accessKey,
         @Nullable String sessionToken,
         long expiresAtMillis) {
-    public static final int LEVEL = 2;
     public static final Table<String, ConsoleGrant> TABLE =
             Table.of("consoleGrants", ConsoleGrant.class, ConsoleGrant::hash, Table.Scope.INSTALLATION);
     public static final int MAX_PER_KEY = 100;
@@ -40,8 +40,8 @@ public record ConsoleGrant(
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("consoleGrant+", LEVEL, Create.class, ConsoleGrant::create)
-                .command("consoleGrant-", LEVEL, Delete.class, ConsoleGrant::delete);
+                .command("consoleGrant+", FeatureLevel.V2, Create.class, ConsoleGrant::create)
+                .command("consoleGrant-", FeatureLevel.V2, Delete.class, ConsoleGrant::delete);
     }
 
     public boolean expiredAt(long nowMillis) {

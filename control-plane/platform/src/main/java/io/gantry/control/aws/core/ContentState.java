@@ -2,6 +2,7 @@ package io.gantry.control.aws.core;
 
 import io.gantry.control.aws.core.EncryptedValues.Value;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -35,8 +36,8 @@ public final class ContentState {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(LEASES)
-                .command("content.createKey", 2, CreateKey.class, ContentState::createKey)
-                .command("content.renewLease", 2, RenewLease.class, ContentState::renew);
+                .command("content.createKey", FeatureLevel.V2, CreateKey.class, ContentState::createKey)
+                .command("content.renewLease", FeatureLevel.V2, RenewLease.class, ContentState::renew);
     }
 
     /** The encrypted key; null until content is first written. */

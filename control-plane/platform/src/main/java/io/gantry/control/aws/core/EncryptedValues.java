@@ -2,6 +2,7 @@ package io.gantry.control.aws.core;
 
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
@@ -78,16 +79,12 @@ public final class EncryptedValues {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE, USAGE, ACTIVE_KEY)
-                .command("encrypted.activateKey", 2, ActivateKey.class, EncryptedValues::activate)
-                .command(
-                        "encrypted.append",
-                        VersionHistory.LEVEL,
-                        VersionHistory.Append.class,
-                        VersionHistory.Append::apply)
-                .command("encrypted.create", 3, CreateValue.class, EncryptedValues::create)
-                .command("encrypted.reencrypt", 2, Reencrypt.class, EncryptedValues::reencrypt)
-                .command("encrypted.replace", VersionHistory.LEVEL, ReplaceValues.class, EncryptedValues::replaceById)
-                .command("encrypted.update", 2, UpdateValues.class, EncryptedValues::update);
+                .command("encrypted.activateKey", FeatureLevel.V2, ActivateKey.class, EncryptedValues::activate)
+                .command("encrypted.append", FeatureLevel.V3, VersionHistory.Append.class, VersionHistory.Append::apply)
+                .command("encrypted.create", FeatureLevel.V3, CreateValue.class, EncryptedValues::create)
+                .command("encrypted.reencrypt", FeatureLevel.V2, Reencrypt.class, EncryptedValues::reencrypt)
+                .command("encrypted.replace", FeatureLevel.V3, ReplaceValues.class, EncryptedValues::replaceById)
+                .command("encrypted.update", FeatureLevel.V2, UpdateValues.class, EncryptedValues::update);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.gantry.control.aws.core;
 
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
@@ -45,9 +46,9 @@ public final class FaultState {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("fault+", 1, AddRequestFault.class, FaultState::add)
-                .command("fault-", 1, RemoveRequestFault.class, FaultState::remove)
-                .command("fault!", 1, UseRequestFault.class, FaultState::use)
+                .command("fault+", FeatureLevel.V1, AddRequestFault.class, FaultState::add)
+                .command("fault-", FeatureLevel.V1, RemoveRequestFault.class, FaultState::remove)
+                .command("fault!", FeatureLevel.V1, UseRequestFault.class, FaultState::use)
                 .deadline(Expiry.END_FAULT, FaultState::expire);
     }
 

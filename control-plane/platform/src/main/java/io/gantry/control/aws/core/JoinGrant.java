@@ -2,6 +2,7 @@ package io.gantry.control.aws.core;
 
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -14,8 +15,6 @@ import io.gantry.control.kernel.state.Tx;
  * @param node whether it joins nodes; otherwise it joins workers to the cluster in the region
  */
 public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
-    public static final int LEVEL = 2;
-    public static final int REVOKE_LEVEL = 3;
     public static final Table<String, JoinGrant> TABLE =
             Table.of("joinGrants", JoinGrant.class, JoinGrant::hash, Table.Scope.INSTALLATION);
 
@@ -30,8 +29,8 @@ public record JoinGrant(String hash, boolean node, AccountRegion region, String 
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("joinGrant+", LEVEL, Create.class, JoinGrant::create)
-                .command("joinGrant-", REVOKE_LEVEL, Revoke.class, JoinGrant::revoke);
+                .command("joinGrant+", FeatureLevel.V2, Create.class, JoinGrant::create)
+                .command("joinGrant-", FeatureLevel.V3, Revoke.class, JoinGrant::revoke);
     }
 
     /** Names the token without revealing its secret. */

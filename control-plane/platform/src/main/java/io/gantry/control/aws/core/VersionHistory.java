@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the attributes of one version
  */
 public interface VersionHistory<M, V> extends EncryptedValues.Owner {
-    /** The feature level of {@link Append}. */
-    int LEVEL = 3;
 
     /** Oldest first. */
     List<V> versions();

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
  * named {@code service:Member.Path}, or by a CloudFormation type with an optional property.
  */
 public final class Waivers {
-    public static final int LEVEL = 4;
 
     /** Only the home account and region has rows. */
     public static final ResourceType<Waiver> WAIVERS = ResourceType.of(

@@ -7,6 +7,7 @@ import io.gantry.common.time.Timers.Timer;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Changes;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * Starts the controllers when this node is elected and stops them at the end of its term. A new leader loads nothing,
- * because everything it needs is in the state.
+ * because everything it needs is in the state. A new installation, or the data of an older release, first has its
+ * feature level raised: no controller plans below {@link FeatureLevel#MINIMUM}.
  */
 public final class ControllerRunner implements Replica.Listener {
     private static final Duration TICK = Duration.ofMillis(100);
@@ -69,6 +71,9 @@ public final class ControllerRunner implements Replica.Listener {
     private boolean leading;
     private long term;
 
+    /** Whether this node leads, but has not started the controllers yet. */
+    private volatile boolean awaitsLevel;
+
     public ControllerRunner(
             Replica replica,
             Timers timers,
@@ -98,7 +103,10 @@ public final class ControllerRunner implements Replica.Listener {
         boolean begins = role.leading() && (!leading || role.term() != term);
         if (leading && (!role.leading() || begins)) {
             leading = false;
-            home.stop();
+            if (!awaitsLevel) {
+                home.stop();
+            }
+            awaitsLevel = false;
             elsewhere.values().forEach(ControllerSet::stop);
             elsewhere.clear();
             periodic.values().forEach(Timer::cancel);
@@ -106,11 +114,15 @@ public final class ControllerRunner implements Replica.Listener {
         if (begins) {
             leading = true;
             term = role.term();
+            awaitsLevel = true;
+            repeat("level", Duration.ZERO, LEVEL, level::raiseIfAllKnowMore);
+        }
+        if (awaitsLevel && FeatureLevel.MINIMUM.isIn(replica.state().level())) {
+            awaitsLevel = false;
             home.start();
             repeat("tick", Duration.ZERO, TICK, this::tick);
             repeat("founding", Duration.ZERO, FOUNDING, founding::foundIfNew);
             repeat("policy", Duration.ZERO, POLICY, policy::proposeIfOther);
-            repeat("level", Duration.ZERO, LEVEL, level::raiseIfAllKnowMore);
         }
     }
 
@@ -151,6 +163,9 @@ public final class ControllerRunner implements Replica.Listener {
 
     @Override
     public void applied(State state, Changes changes) {
+        if (awaitsLevel) {
+            timers.run(this::follow);
+        }
         home.changed(state, changes);
         changes.elsewhere().forEach((region, there) -> {
             ControllerSet set = elsewhere.get(region);

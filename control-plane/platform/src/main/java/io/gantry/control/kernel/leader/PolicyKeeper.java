@@ -3,10 +3,7 @@ package io.gantry.control.kernel.leader;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.state.Command.SetPolicy;
 import io.gantry.control.kernel.state.Policy;
-import io.gantry.control.kernel.state.Quotas;
 import io.gantry.control.kernel.state.State;
-import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,17 +23,11 @@ public final class PolicyKeeper {
     }
 
     void proposeIfOther(State state) {
-        // Nodes of an older release would drop the quotas.
-        Policy wanted = state.level() < Quotas.LEVEL ? configured.withQuotas(Map.of()) : configured;
-        if (state.level() < Policy.SELECTIVE_FENCING_LEVEL) {
-            wanted = wanted.withSelectiveFencing(false);
-        }
-        if (state.level() < Policy.GUARANTEES_LEVEL) {
-            wanted = wanted.withRequiredGuarantees(List.of()).withTrafficEncryption(null);
-        } else if (wanted.trafficEncryption() == null) {
+        Policy wanted = configured;
+        if (wanted.trafficEncryption() == null) {
             wanted = wanted.withTrafficEncryption(state.policy().trafficEncryption());
         }
-        if (wanted.awsEndpoints() == null || state.level() < Policy.GUARANTEES_LEVEL) {
+        if (wanted.awsEndpoints() == null) {
             wanted = wanted.withAwsEndpoints(state.policy().awsEndpoints());
         }
         if (state.policy().equals(wanted)) {

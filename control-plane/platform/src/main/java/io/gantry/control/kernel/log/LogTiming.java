@@ -11,10 +11,7 @@ import java.time.Duration;
  */
 public record LogTiming(Duration election, Duration heartbeat, Duration submit) {
 
-    /**
-     * For nodes in one region. Followers of release 0.2.0 start an election after 150 ms of silence, so heartbeats must
-     * come twice as often.
-     */
+    /** For nodes in one region. */
     public static final LogTiming DEFAULT =
             new LogTiming(Duration.ofSeconds(1), Duration.ofMillis(75), Duration.ofMillis(4_500));
 }

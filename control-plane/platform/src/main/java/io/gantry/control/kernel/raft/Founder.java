@@ -4,7 +4,6 @@ import io.gantry.control.kernel.raft.codec.Records;
 import java.util.Map;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import tools.jackson.core.JacksonException;
 
 /**
  * What a node says of itself to others that want to found a group with it.
@@ -33,12 +32,7 @@ record Founder(String incarnation, boolean blank, Map<String, String> founders) 
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(Records.CBOR.writeValueAsBytes(this)));
     }
 
-    /** The answer of a node; one of an older release does not know the question. */
     static Founder of(Message message) {
-        try {
-            return Records.CBOR.readValue(message.getContent().toByteArray(), Founder.class);
-        } catch (JacksonException older) {
-            return new Founder("", false, Map.of());
-        }
+        return Records.CBOR.readValue(message.getContent().toByteArray(), Founder.class);
     }
 }

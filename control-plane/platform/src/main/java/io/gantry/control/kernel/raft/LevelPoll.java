@@ -1,10 +1,12 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.state.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -16,8 +18,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Asks every node of the group, whatever its part, which feature level it knows. Nobody is left out: one that does not
- * answer may come back with an older release than it had.
+ * Asks every node of the group, whatever its role, which feature level it knows. One that does not answer counts as
+ * knowing {@link FeatureLevel#MINIMUM}, because it may come back with the previous release, but not with an older one.
  */
 final class LevelPoll {
     private static final Message QUESTION = Message.valueOf("level");
@@ -42,13 +44,21 @@ final class LevelPoll {
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes.flip()));
     }
 
-    /** The highest level that all know; exceptionally with LogUnavailable if one is silent. */
+    /** The highest level that all know. */
     CompletableFuture<Integer> common() {
-        var lowest = CompletableFuture.completedFuture(release.level());
+        return ofOthers().thenApply(levels -> levels.values().stream().reduce(release.level(), Math::min));
+    }
+
+    /** The level of each other node, by its id. */
+    CompletableFuture<SortedMap<String, Integer>> ofOthers() {
+        CompletableFuture<SortedMap<String, Integer>> all = CompletableFuture.completedFuture(new TreeMap<>());
         for (RaftPeerId other : others()) {
-            lowest = lowest.thenCombine(levelOf(other), Math::min);
+            all = all.thenCombine(levelOf(other), (levels, level) -> {
+                levels.put(other.toString(), level);
+                return levels;
+            });
         }
-        return lowest;
+        return all;
     }
 
     private Set<RaftPeerId> others() {
@@ -63,14 +73,8 @@ final class LevelPoll {
     private CompletableFuture<Integer> levelOf(RaftPeerId other) {
         return link.send(group.ask(other, QUESTION))
                 .orTimeout(SECONDS, TimeUnit.SECONDS)
-                .handle((RaftClientReply reply, Throwable failure) -> {
-                    if (failure != null || !reply.isSuccess()) {
-                        throw new LogUnavailable("node " + other + " does not answer");
-                    }
-                    return reply.getMessage()
-                            .getContent()
-                            .asReadOnlyByteBuffer()
-                            .getInt();
-                });
+                .handle((RaftClientReply reply, Throwable failure) -> failure != null || !reply.isSuccess()
+                        ? FeatureLevel.MINIMUM.number()
+                        : reply.getMessage().getContent().asReadOnlyByteBuffer().getInt());
     }
 }

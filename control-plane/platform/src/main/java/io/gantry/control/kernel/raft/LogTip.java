@@ -82,11 +82,6 @@ public record LogTip(long term, long command, long changed, int members) {
 
     static LogTip of(Message message) {
         ByteBuffer bytes = message.getContent().asReadOnlyByteBuffer();
-        long term = bytes.getLong();
-        long command = bytes.getLong();
-        // A node of an older release has never seen a change.
-        return bytes.hasRemaining()
-                ? new LogTip(term, command, bytes.getLong(), bytes.getInt())
-                : new LogTip(term, command, -1, 0);
+        return new LogTip(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getInt());
     }
 }

@@ -13,10 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import tools.jackson.core.JacksonException;
 
 /** Asks all members how they stand. Needs neither a leader nor a quorum. */
 final class PeerStatusPoll {
@@ -130,18 +128,9 @@ final class PeerStatusPoll {
                     if (failure != null) {
                         via.reset(id);
                     } else if (reply.isSuccess()) {
-                        note(id, reply.getMessage(), answers);
+                        answers.put(id, PeerStatus.of(reply.getMessage()));
                     }
                     return id;
                 });
-    }
-
-    /** A node of an older release answers something else: it is up, and that is all. */
-    private static void note(RaftPeerId id, Message message, Map<RaftPeerId, PeerStatus> answers) {
-        try {
-            answers.put(id, PeerStatus.of(message));
-        } catch (JacksonException older) {
-            answers.put(id, new PeerStatus("FOLLOWER", 0, -1, -1, 0, -1, -1, List.of(), false, false));
-        }
     }
 }

@@ -178,6 +178,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         disk.start();
         failover.start();
         quorum.start();
+        new PeerReleaseCheck(levels, this::state, parts.loop, parts::failed).start();
         var pools = new ArrayList<>(List.of(parts.outgoing));
         links.forEach(link -> pools.add(link.connections()));
         carriers.links().forEach(link -> pools.add(link.connections()));
@@ -323,10 +324,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         return machine.image();
     }
 
-    /**
-     * The highest feature level that every node of the group knows. Exceptionally with {@link LogUnavailable} while one
-     * of them does not answer.
-     */
+    /** The highest feature level that every node of the group knows; see {@link LevelPoll}. */
     public CompletableFuture<Integer> commonLevel() {
         return closed.get() ? CompletableFuture.failedFuture(closing()) : levels.common();
     }

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.resource;
 
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
@@ -21,13 +22,12 @@ public final class ResourceCommands {
      * effect and the same replies.
      */
     public record PatchResource(Resource<?> resource, List<ModelPatch.Run> omitted) implements Command {
-        private static final int LEVEL = 3;
 
         /** The patch for a put; the put itself if the state does not allow one. */
         public static Command replacing(PutResource put, View state) {
             Resource<?> next = put.resource();
             Resource<?> stored = ResourceType.ofRow(next).find(state, next.id());
-            if (state.level() < LEVEL || stored == null || stored.version() != next.version()) {
+            if (stored == null || stored.version() != next.version()) {
                 return put;
             }
             ModelPatch patch = ModelPatch.between(stored.model(), next.model());
@@ -50,9 +50,9 @@ public final class ResourceCommands {
     public static void declare(Schema.Builder schema) {
         schema.tables(Reference.TABLE)
                 .reply("resource", Stored.class)
-                .command("resource=", 2, PutResource.class, ResourceCommands::put)
-                .command("resource.patch", PatchResource.LEVEL, PatchResource.class, ResourceCommands::patch)
-                .command("resource-", 2, DeleteResource.class, ResourceCommands::delete)
+                .command("resource=", FeatureLevel.V2, PutResource.class, ResourceCommands::put)
+                .command("resource.patch", FeatureLevel.V3, PatchResource.class, ResourceCommands::patch)
+                .command("resource-", FeatureLevel.V2, DeleteResource.class, ResourceCommands::delete)
                 .deadline(Expiry.EXPIRE_RESOURCE, ResourceCommands::expire);
     }
 

@@ -12,8 +12,8 @@ public final class AccountKeys {
 
     static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("key+", 1, Command.CreateAccountKey.class, AccountKeys::create)
-                .command("key-", 1, Command.DeleteAccountKey.class, AccountKeys::delete);
+                .command("key+", FeatureLevel.V1, Command.CreateAccountKey.class, AccountKeys::create)
+                .command("key-", FeatureLevel.V1, Command.DeleteAccountKey.class, AccountKeys::delete);
     }
 
     private static Reply create(Tx tx, Command.CreateAccountKey create) {

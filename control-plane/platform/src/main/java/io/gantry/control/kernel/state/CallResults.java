@@ -22,7 +22,7 @@ public final class CallResults {
 
     static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("once", 1, Command.Idempotent.class, CallResults::apply)
+                .command("once", FeatureLevel.V1, Command.Idempotent.class, CallResults::apply)
                 .deadline(Expiry.FORGET_CALL, CallResults::expire);
     }
 

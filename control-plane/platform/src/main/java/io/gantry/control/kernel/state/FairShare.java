@@ -18,9 +18,6 @@ public record FairShare(long capacity, Set<String> accounts, long minReserve) {
     /** Holds what belongs to no account, such as an anonymous request. It has no reserve. */
     public static final String NO_ACCOUNT = "";
 
-    /** From this feature level on, apply validates shares. */
-    public static final int LEVEL = 3;
-
     /** A row of an installation-wide table that counts against an account's share. */
     public interface Owned {
         @Nullable String account();

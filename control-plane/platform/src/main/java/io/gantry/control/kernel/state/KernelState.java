@@ -16,12 +16,12 @@ final class KernelState {
                 .reply("done", Reply.Done.class)
                 .reply("refused", Reply.Refused.class)
                 .reply("rejected", Reply.Rejected.class)
-                .command("found", 1, Command.FoundRealm.class, KernelState::found)
-                .command("tick", 1, Command.Tick.class, (tx, _) -> runDeadlines(tx))
-                .command("level", 1, Command.RaiseLevel.class, KernelState::raiseLevel)
-                .command("policy", 1, Command.SetPolicy.class, KernelState::setPolicy)
-                .command("within", 1, Command.Within.class, KernelState::within)
-                .command("atomic", 2, Command.Atomic.class, KernelState::atomic);
+                .command("found", FeatureLevel.V1, Command.FoundRealm.class, KernelState::found)
+                .command("tick", FeatureLevel.V1, Command.Tick.class, (tx, _) -> runDeadlines(tx))
+                .command("level", FeatureLevel.V1, Command.RaiseLevel.class, KernelState::raiseLevel)
+                .command("policy", FeatureLevel.V1, Command.SetPolicy.class, KernelState::setPolicy)
+                .command("within", FeatureLevel.V1, Command.Within.class, KernelState::within)
+                .command("atomic", FeatureLevel.V2, Command.Atomic.class, KernelState::atomic);
         CallResults.declare(schema);
         AccountKeys.declare(schema);
         RootKeys.declare(schema);

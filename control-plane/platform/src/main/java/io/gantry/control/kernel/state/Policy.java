@@ -35,11 +35,6 @@ public record Policy(
         @Nullable List<HostGuarantee> requiredGuarantees,
         @Nullable Boolean trafficEncryption,
         @Nullable Boolean awsEndpoints) {
-    /** The feature level from which a running task can gain or lose its lease. */
-    public static final int SELECTIVE_FENCING_LEVEL = 3;
-
-    /** The feature level from which all nodes know the guarantees and traffic encryption. */
-    public static final int GUARANTEES_LEVEL = 3;
 
     private static final long RETENTION_MILLIS = 60L * 60 * 1000;
     private static final long DISCONNECTED_MILLIS = 15_000;

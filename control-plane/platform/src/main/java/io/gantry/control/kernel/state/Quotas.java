@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.state;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * above a quota can still be changed and deleted.
  */
 public final class Quotas {
-    /** Quotas are validated, and can be set, from this feature level on. */
-    public static final int LEVEL = 2;
 
     /** The regions of one account, besides the home region. */
     public static final String REGIONS = "regions";
@@ -84,7 +83,7 @@ public final class Quotas {
     }
 
     static Reply.@Nullable Rejected validate(Tx tx) {
-        if (tx.before().level() < LEVEL) {
+        if (!tx.before().has(Feature.QUOTAS)) {
             return null;
         }
         for (Quota quota : quotasOfGrownTables(tx)) {
@@ -105,7 +104,7 @@ public final class Quotas {
         Table<?, ?> table = quota.table();
         var share = new FairShare(
                 max(tx.policy(), table.name(), quota.defaultMax()), tx.before().accounts());
-        if (tx.level() < FairShare.LEVEL
+        if (!tx.has(Feature.QUOTA_SHARES)
                 || share.accounts().size() < 2
                 || !share.isContended(tx.get(table).size())) {
             return null;

@@ -25,7 +25,7 @@ public final class RootKeys {
     private RootKeys() {}
 
     static void declare(Schema.Builder schema) {
-        schema.tables(RETIRED).command("rootKeys.rotate", 2, Rotate.class, RootKeys::rotate);
+        schema.tables(RETIRED).command("rootKeys.rotate", FeatureLevel.V2, Rotate.class, RootKeys::rotate);
     }
 
     /** The earlier keys whose grace period has not ended, by the clock or by the log's time. */

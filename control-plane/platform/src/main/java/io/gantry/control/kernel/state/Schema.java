@@ -26,7 +26,7 @@ public final class Schema {
         void declare(Builder schema);
     }
 
-    private record Handler(int level, BiFunction<Tx, Command, Reply> apply) {}
+    private record Handler(FeatureLevel level, BiFunction<Tx, Command, Reply> apply) {}
 
     private record DeadlineHandler(Deadline.Kind kind, BiConsumer<Tx, String> run) {}
 
@@ -118,7 +118,7 @@ public final class Schema {
 
     /** The feature level from which a command, with those in it, may enter the log. */
     public int levelOf(Command command) {
-        int level = handler(command).level();
+        int level = handler(command).level().number();
         for (Command nested : command.nested()) {
             level = Math.max(level, levelOf(nested));
         }
@@ -191,7 +191,7 @@ public final class Schema {
          * @param level the feature level from which it may enter the log
          */
         public <C extends Command> Builder command(
-                String name, int level, Class<C> type, BiFunction<Tx, ? super C, Reply> apply) {
+                String name, FeatureLevel level, Class<C> type, BiFunction<Tx, ? super C, Reply> apply) {
             schema.commands.add(name, type);
             schema.handlers.put(type, new Handler(level, (tx, command) -> apply.apply(tx, type.cast(command))));
             return this;

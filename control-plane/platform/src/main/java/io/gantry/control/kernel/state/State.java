@@ -107,6 +107,11 @@ public final class State implements View {
         return header.level();
     }
 
+    /** Whether this is the data of an older release, which no node serves until the leader has raised its level. */
+    public boolean awaitsMinimumLevel() {
+        return realm() != null && !FeatureLevel.MINIMUM.isIn(level());
+    }
+
     @Override
     public @Nullable InstallationIdentity realm() {
         return header.realm();

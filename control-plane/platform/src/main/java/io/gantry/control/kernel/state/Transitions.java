@@ -1,11 +1,10 @@
 package io.gantry.control.kernel.state;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 
 /** Applies commands. This is the only code that advances a {@link State}. */
 public final class Transitions {
-    /** From this feature level on, the writes of a rejected command are discarded. */
-    private static final int ROLLBACK_LEVEL = 2;
 
     /** More commands than any installation applies between a backup and its restore. */
     private static final long RESTORE_GAP = 1L << 32;
@@ -29,7 +28,7 @@ public final class Transitions {
             Reply exceeded = Quotas.validate(tx);
             reply = exceeded == null ? reply : exceeded;
         }
-        boolean discard = reply instanceof Reply.Rejection && before.level() >= ROLLBACK_LEVEL;
+        boolean discard = reply instanceof Reply.Rejection && before.has(Feature.DISCARD_REJECTED_WRITES);
         return (discard ? begin(before, nowMillis) : tx).commit(reply);
     }
 

@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.state;
 
 import io.gantry.common.table.SortedTable;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tables of one account and region, in a {@link State} or a {@link Tx}. */
@@ -16,8 +17,13 @@ public interface View {
     /** The latest time that the log has carried; it never decreases. */
     long nowMillis();
 
-    /** The feature level. New rules depend on it, so that old entries replay unchanged. */
+    /** The number of the installation's {@link FeatureLevel}. */
     int level();
+
+    /** Whether apply follows a rule at the installation's feature level. */
+    default boolean has(Feature feature) {
+        return feature.isIn(level());
+    }
 
     /** The account and region; null until the installation has been founded. */
     @Nullable InstallationIdentity realm();

@@ -35,7 +35,6 @@ public final class BalancerLoop implements Controller {
     private final List<AcmeDomain> domains;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean leading;
-    private volatile int level;
     private boolean inFlight;
     private State planned = State.EMPTY;
     private Timers.Timer periodic = () -> {};
@@ -69,10 +68,7 @@ public final class BalancerLoop implements Controller {
 
     @Override
     public void changed(State state, Changes changes) {
-        if (leading
-                && (state.level() != level
-                        || state.get(BalancerNodes.PLACEMENTS).size() > 0
-                        || touchesHost(state, changes))) {
+        if (leading && (state.get(BalancerNodes.PLACEMENTS).size() > 0 || touchesHost(state, changes))) {
             resync();
         }
     }
@@ -99,7 +95,6 @@ public final class BalancerLoop implements Controller {
             return;
         }
         State state = replica.state();
-        level = state.level();
         var plan = new ArrayList<>(BalancerPlanner.plan(state, clock.nowMillis()));
         plan.addAll(SharingPlanner.plan(planned, state, domains, clock.nowMillis()));
         plan.addAll(TargetHealthPlanner.plan(planned, state));

@@ -60,7 +60,7 @@ final class BalancerPlanner {
 
     /** The commands for all accounts and regions. */
     static List<Command> plan(State root, long nowMillis) {
-        return root.level() < 2 ? List.of() : new BalancerPlanner(root, nowMillis).commands();
+        return new BalancerPlanner(root, nowMillis).commands();
     }
 
     private List<Command> commands() {

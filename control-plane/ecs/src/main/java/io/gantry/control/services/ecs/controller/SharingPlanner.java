@@ -25,9 +25,6 @@ final class SharingPlanner {
 
     /** Names are examined only if what they derive from has changed since {@code planned}. */
     static List<Command> plan(State planned, State root, List<AcmeDomain> domains, long nowMillis) {
-        if (root.level() < SharedBalancers.LEVEL) {
-            return List.of();
-        }
         var commands = new ArrayList<Command>();
         var hosts = new BalancerHosts(root, nowMillis);
         SharedBalancers.Pool pool = pool(hosts.sharing());

@@ -162,7 +162,6 @@ class LeaseTest {
         assertThat(updatesAfterBeat(session, 1)).map(TaskLease::leaseMillis).containsExactly(54_000L);
         assertThat(updatesAfterBeat(session, 2)).isEmpty();
 
-        cluster.log.apply(new Command.RaiseLevel(3));
         cluster.log.apply(new Command.SetPolicy(Policy.DEFAULT.withSelectiveFencing(true)));
         assertThat(updatesAfterBeat(session, 3))
                 .map(TaskLease::leaseMillis)

@@ -15,7 +15,6 @@ import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.auth.RoleKeys;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
@@ -163,7 +162,6 @@ class SessionCredentialsTest extends SessionFixture {
 
     @Test
     void rotatingTheRootKeyReplacesCredentialsAtOnceUnderTheirOldIds() {
-        cluster.log.apply(new Command.RaiseLevel(2));
         open();
         cluster.run(worker, withRoles(), null);
         cluster.time.settle();
@@ -197,7 +195,6 @@ class SessionCredentialsTest extends SessionFixture {
 
     @Test
     void aSessionOfTheOldRootKeyEndsBeforeItGetsNewCredentials() {
-        cluster.log.apply(new Command.RaiseLevel(2));
         InstallationIdentity identity = cluster.log.state().realm();
         String rootId = identity.rootKey().id();
         sessions.open(identity.home(), worker, cluster.connect(worker), rootId, agent);

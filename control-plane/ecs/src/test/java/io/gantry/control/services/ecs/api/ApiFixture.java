@@ -16,7 +16,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.log.LocalLog;
-import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.log.TestStates;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;
@@ -82,8 +82,7 @@ public final class ApiFixture {
 
     /** An installation that also serves the APIs of services above ECS. */
     public ApiFixture(BiFunction<NodeContext, ApiContext, List<Api>> otherApis) {
-        this(new VirtualTime(), ClusterState.EMPTY, otherApis);
-        submit(new Command.RaiseLevel(Release.OWN.level()));
+        this(new VirtualTime(), ClusterState.of(TestStates.current()), otherApis);
         submit(new Command.FoundRealm(
                 new InstallationIdentity("us-east-1", ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"))));
     }

@@ -13,15 +13,17 @@ import io.gantry.control.kernel.leader.DeadlineClock;
 import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
-import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica.Role;
 import io.gantry.control.kernel.log.VirtualLog;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.live.LiveStore.Heartbeat;
 import io.gantry.control.services.ecs.ClusterFixture;
+import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -47,8 +49,8 @@ import software.amazon.awssdk.services.ecs.model.Cluster;
 class ControllerRunnerTest {
     private final ClusterFixture cluster = new ClusterFixture();
     private Policy policy = Policy.DEFAULT;
-    private int known = 1;
-    private CompletableFuture<Integer> common = CompletableFuture.completedFuture(1);
+
+    private int common = FeatureLevel.LATEST.number();
     private ControllerRunner runner = runner(cluster.log, ControllerRunnerTest::identity);
 
     private static InstallationIdentity identity() {
@@ -62,7 +64,7 @@ class ControllerRunnerTest {
                 new Founding(log, realm),
                 new DeadlineClock(log, cluster.time, cluster.time),
                 new PolicyKeeper(log, policy),
-                new LevelKeeper(log, known, () -> common),
+                new LevelKeeper(log, () -> CompletableFuture.completedFuture(common)),
                 List.of(new EcsControllers(
                         new ServiceLoop(log, log, cluster.time, cluster.ids, cluster.random),
                         new SessionMonitor(log, log, cluster.live, cluster.time, cluster.time),
@@ -279,8 +281,6 @@ class ControllerRunnerTest {
 
     @Test
     void aLeaderThatDoesNotSetTrafficEncryptionKeepsIt() {
-        known = 3;
-        common = CompletableFuture.completedFuture(3);
         policy = new Policy(Duration.ofHours(2).toMillis());
         runner = runner(cluster.log, ControllerRunnerTest::identity);
         lead();
@@ -372,20 +372,37 @@ class ControllerRunnerTest {
     }
 
     @Test
-    void theFeatureLevelRisesOnceAllNodesKnowIt() {
-        known = 3;
-        common = CompletableFuture.failedFuture(new LogUnavailable("n3 is away"));
-        runner = runner(cluster.log, ControllerRunnerTest::identity);
+    void aNewInstallationIsFoundedAtTheLatestFeatureLevel() {
+        var log = new VirtualLog(cluster.time, State.EMPTY);
+        runner = runner(log, ControllerRunnerTest::identity);
         lead();
-        cluster.time.advance(Duration.ofSeconds(20));
-        assertThat(cluster.log.ecs().level()).isEqualTo(1);
+        assertThat(log.applied())
+                .startsWith(
+                        new Command.RaiseLevel(FeatureLevel.LATEST.number()), new Command.FoundRealm(identity(), true));
+    }
 
-        common = CompletableFuture.completedFuture(2);
-        cluster.time.advance(Duration.ofSeconds(6));
-        assertThat(cluster.log.ecs().level()).as("n3 knows 2").isEqualTo(2);
+    @Test
+    void olderDataIsRaisedBeforeAnythingIsPlanned() {
+        var old = new CoreFixture(1, null, FeatureLevel.V2);
+        old.worker(1024, 1024, Map.of());
+        old.createService(old.definition("app", CoreFixture.SMALL), 1, 100, 200);
+        var log = new VirtualLog(cluster.time, old.state().state());
+        runner = runner(log, ControllerRunnerTest::identity);
 
-        common = CompletableFuture.completedFuture(1);
-        cluster.time.advance(Duration.ofSeconds(6));
-        assertThat(cluster.log.ecs().level()).as("never lowered").isEqualTo(2);
+        common = FeatureLevel.MINIMUM.number() - 1;
+        lead();
+        cluster.time.advance(Duration.ofSeconds(5));
+        assertThat(log.applied()).as("while an older node runs").isEmpty();
+        assertThat(log.state().awaitsMinimumLevel()).isTrue();
+
+        common = FeatureLevel.MINIMUM.number();
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(log.applied().getFirst()).isEqualTo(new Command.RaiseLevel(common));
+        assertThat(log.state().awaitsMinimumLevel()).isFalse();
+        assertThat(log.ecs().aliveOf(CoreFixture.WEB)).hasSize(1);
+
+        common = FeatureLevel.LATEST.number();
+        cluster.time.advance(Duration.ofSeconds(1));
+        assertThat(log.state().level()).isEqualTo(common);
     }
 }

@@ -96,7 +96,6 @@ class FailureDetectorTest {
 
     /** Its new process has registered after 100 s, and has not connected yet. */
     private WorkerId slowlyRestartingWorker() {
-        cluster.log.apply(new Command.RaiseLevel(3));
         WorkerId worker = workers(4).getFirst();
         detector.start();
         register(worker, true, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));

@@ -12,6 +12,7 @@ import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
 import io.gantry.control.kernel.log.Replica.Role;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
@@ -45,7 +46,8 @@ class JobLoopTest {
                                 () -> new InstallationIdentity("r", "1", new InstallationIdentity.AccessKey("a", "s"))),
                         new DeadlineClock(cluster.log, cluster.time, cluster.time),
                         new PolicyKeeper(cluster.log, Policy.DEFAULT),
-                        new LevelKeeper(cluster.log, 1, () -> CompletableFuture.completedFuture(1)),
+                        new LevelKeeper(
+                                cluster.log, () -> CompletableFuture.completedFuture(FeatureLevel.LATEST.number())),
                         List.of(new EcsControllers(
                                 new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random),
                                 new SessionMonitor(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time),

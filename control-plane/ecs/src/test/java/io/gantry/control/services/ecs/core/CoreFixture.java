@@ -9,8 +9,10 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.VirtualTime;
+import io.gantry.control.kernel.log.TestStates;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.Reply;
@@ -60,7 +62,7 @@ public final class CoreFixture {
     public final Random random;
     public final IdSource ids;
     private final @Nullable AccountRegion namespace;
-    private ClusterState state = ClusterState.EMPTY;
+    private ClusterState state;
 
     public CoreFixture(long seed) {
         this(seed, null);
@@ -72,6 +74,12 @@ public final class CoreFixture {
      * @param namespace null for the home account and region
      */
     public CoreFixture(long seed, @Nullable AccountRegion namespace) {
+        this(seed, namespace, FeatureLevel.LATEST);
+    }
+
+    /** At an earlier feature level, for tests about replay and upgrades. */
+    public CoreFixture(long seed, @Nullable AccountRegion namespace, FeatureLevel level) {
+        state = ClusterState.of(TestStates.at(level));
         this.namespace = namespace;
         random = new Random(seed);
         ids = new IdSource(time, random);

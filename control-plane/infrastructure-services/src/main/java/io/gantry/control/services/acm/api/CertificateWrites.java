@@ -5,7 +5,6 @@ import static io.gantry.control.services.acm.api.KeyMaterial.invalid;
 import static io.gantry.control.services.acm.core.AcmState.CERTIFICATES;
 
 import io.gantry.control.aws.EncryptedResources;
-import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
@@ -201,7 +200,6 @@ public final class CertificateWrites {
     }
 
     private static String order(RequestContext context, StoredCertificate pending, SdkPojo request) {
-        context.requireLevel(AcmState.ACME_LEVEL, ErrorType.VALIDATION);
         String arn = newArn(context);
         var order = AcmeOrder.requested(
                 pending.detail().subjectAlternativeNames(), now(context).toEpochMilli());

@@ -26,9 +26,6 @@ public final class AcmState {
     public static final DueIndex<StoredCertificate> RENEWALS =
             new DueIndex<>(CERTIFICATES, StoredCertificate::renewAtMillis);
 
-    /** The feature level of the following types, and of pending certificates. */
-    public static final int ACME_LEVEL = 4;
-
     public static final ResourceType<AcmeOrder> ORDERS = ResourceType.of(
                     "acm.orders", AcmeOrder.class, "Order", "ResourceInUseException")
             .build();

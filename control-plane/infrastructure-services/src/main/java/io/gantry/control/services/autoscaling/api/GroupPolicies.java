@@ -51,7 +51,6 @@ public final class GroupPolicies {
     }
 
     private static SdkPojo put(RequestContext context, PutScalingPolicyRequest request) {
-        context.requireLevel(AutoScalingState.LEVEL, INVALID);
         StoredGroup stored = Groups.update(context, request.autoScalingGroupName(), group -> {
             ScalingPolicy policy = ModelCopy.into(
                             ScalingPolicy.builder()

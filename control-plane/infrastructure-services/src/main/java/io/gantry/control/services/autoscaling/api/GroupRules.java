@@ -8,7 +8,6 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.controller.MachineSpecs;
 import io.gantry.control.services.autoscaling.controller.UserDataText;
-import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.autoscaling.core.UserData;
@@ -159,10 +158,6 @@ final class GroupRules {
             INVALID.unless(
                     weight.equals("1") || override.instanceType() != null,
                     "An override with a WeightedCapacity needs an InstanceType.");
-            INVALID.unless(
-                    state.level() >= AutoScalingState.LEVEL
-                            || (weight.equals("1") && override.instanceRequirements() == null),
-                    "Weights and InstanceRequirements can be used once all nodes have been upgraded.");
         }
         return MixedInstancesPolicy.builder()
                 .instancesDistribution(shares)

@@ -82,7 +82,6 @@ public final class LaunchConfigurations {
     }
 
     static void create(RequestContext context, CreateLaunchConfigurationRequest given) {
-        context.requireLevel(AutoScalingState.LEVEL, INVALID);
         var request = given.instanceId() == null ? given : withInstanceSettings(context, given);
         INVALID.unless(
                 request.imageId() != null && request.instanceType() != null,

@@ -7,7 +7,6 @@ import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
-import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.GroupAutomation;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import java.util.List;
@@ -51,7 +50,6 @@ public final class LifecycleHooks {
 
     /** The group with a new or changed hook. */
     static StoredGroup with(RequestContext context, StoredGroup group, SdkPojo given) {
-        context.requireLevel(AutoScalingState.LEVEL, INVALID);
         Map<String, LifecycleHook> hooks = byName(group);
         String name = RequestMembers.text(given, "LifecycleHookName");
         LifecycleHook defaults = LifecycleHook.builder()

@@ -5,7 +5,6 @@ import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
 
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
-import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.elb.core.ElbCommands;
 import io.gantry.control.services.elb.core.ElbState;
@@ -45,7 +44,6 @@ public final class TargetGroupAttachments {
     static void validate(RequestContext context, List<String> arns) {
         Groups.LIMIT.unless(arns.size() <= MAX_TARGET_GROUPS, TOO_MANY);
         for (String arn : arns) {
-            context.requireLevel(AutoScalingState.LEVEL, INVALID);
             var row = ElbState.GROUPS.find(context.state(), arn);
             INVALID.unless(
                     row != null && row.model().group().targetTypeAsString().equals("instance"),

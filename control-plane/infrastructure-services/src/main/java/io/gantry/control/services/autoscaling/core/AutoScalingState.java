@@ -30,9 +30,6 @@ public final class AutoScalingState {
             .quota(200, "LimitExceeded")
             .build();
 
-    /** The feature level of launch configurations, weights, hooks and policies. */
-    public static final int LEVEL = 3;
-
     private static final String NAME_MARKER = ":autoScalingGroupName/";
 
     private AutoScalingState() {}

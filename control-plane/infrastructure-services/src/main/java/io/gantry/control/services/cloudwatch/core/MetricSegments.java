@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudwatch.core;
 import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -48,8 +49,8 @@ public final class MetricSegments {
 
     static void declare(Schema.Builder schema) {
         schema.tables(SEGMENTS, CURSORS)
-                .command("cloudwatch.appendSegment", 2, AppendSegment.class, MetricSegments::append)
-                .command("cloudwatch.replaceSegments", 2, ReplaceSegments.class, MetricSegments::replace);
+                .command("cloudwatch.appendSegment", FeatureLevel.V2, AppendSegment.class, MetricSegments::append)
+                .command("cloudwatch.replaceSegments", FeatureLevel.V2, ReplaceSegments.class, MetricSegments::replace);
     }
 
     /** The number of an origin's last stored batch; 0 if there is none. */

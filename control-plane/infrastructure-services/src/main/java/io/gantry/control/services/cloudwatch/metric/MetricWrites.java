@@ -39,9 +39,6 @@ public record MetricWrites(MetricStore store) {
     }
 
     private PutMetricDataResponse put(RequestContext context, PutMetricDataRequest request) {
-        if (!store.isAvailable()) {
-            throw AwsErrors.unavailable("Metrics need feature level 2. Upgrade all control-plane nodes first.");
-        }
         String namespace = text(request.namespace(), "Namespace");
         INVALID.unless(!namespace.startsWith("AWS/"), "The value AWS/ for parameter Namespace is invalid.");
         var data = new ArrayList<>(request.metricData());

@@ -64,11 +64,6 @@ public final class MetricStore implements NodeMetrics.Backend {
         return recent.headroom();
     }
 
-    /** Below feature level 2 no segment can be committed, so no sample is accepted. */
-    public boolean isAvailable() {
-        return node.replica().state().level() >= 2;
-    }
-
     /** Adds all samples, which must share a namespace, or returns the quota that prevents it. */
     public @Nullable String add(AccountRegion region, List<Sample> samples) {
         return recent.add(region, samples);
@@ -76,7 +71,7 @@ public final class MetricStore implements NodeMetrics.Backend {
 
     @Override
     public void record(AccountRegion region, MetricId id, StandardUnit unit, long atMillis, Statistics samples) {
-        if (!isAvailable() || !(samples.count() > 0 && Double.isFinite(samples.sum()))) {
+        if (!(samples.count() > 0 && Double.isFinite(samples.sum()))) {
             return;
         }
         String rejection =

@@ -7,6 +7,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ebs.core.EbsVolume.Attachment;
 import io.gantry.control.services.ebs.core.EbsVolume.Data;
@@ -35,9 +36,6 @@ public final class Attachments {
             String fileSystem,
             boolean encrypts,
             @Nullable String pool) {}
-
-    /** From this feature level on, every node sends workers the passphrases of their volumes. */
-    private static final int ENCRYPTION_LEVEL = 3;
 
     private Attachments() {}
 
@@ -104,7 +102,7 @@ public final class Attachments {
                 Stream.concat(Volumes.copies(tx, volume).stream().map(VolumeCopy::key), Stream.of(next))
                         .toList(),
                 0,
-                tx.level() >= ENCRYPTION_LEVEL
+                tx.has(Feature.VOLUME_ENCRYPTION)
                         && target.encrypts()
                         && Boolean.TRUE.equals(volume.spec().encrypted()),
                 target.pool() == null ? null : new EbsVolume.Shared(target.pool(), tx.nowMillis(), false, null));

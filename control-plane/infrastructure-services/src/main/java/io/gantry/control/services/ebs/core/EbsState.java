@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -63,15 +64,15 @@ public final class EbsState {
         SNAPSHOTS.declare(schema);
         GARBAGE.declare(schema);
         schema.tables(COPIES)
-                .command("ebs.modifyVolume", 2, Volumes.Modify.class, Volumes::modify)
-                .command("ebs.deleteVolume", 2, Volumes.Delete.class, Volumes::delete)
-                .command("ebs.reportCopy", 2, Volumes.ReportCopy.class, Volumes::report)
-                .command("ebs.forgetCopy", 2, Volumes.ForgetCopy.class, Volumes::forget)
-                .command("ebs.reassignCopy", VolumeStorage.LEVEL, SharedCopies.Reassign.class, SharedCopies::reassign)
-                .command("ebs.reportShared", VolumeStorage.LEVEL, SharedCopies.Report.class, SharedCopies::report)
-                .command("ebs.startSnapshot", 2, Snapshots.Start.class, Snapshots::start)
-                .command("ebs.endSnapshot", 2, Snapshots.End.class, Snapshots::end)
-                .command("ebs.deleteSnapshot", 2, Snapshots.Delete.class, Snapshots::delete);
+                .command("ebs.modifyVolume", FeatureLevel.V2, Volumes.Modify.class, Volumes::modify)
+                .command("ebs.deleteVolume", FeatureLevel.V2, Volumes.Delete.class, Volumes::delete)
+                .command("ebs.reportCopy", FeatureLevel.V2, Volumes.ReportCopy.class, Volumes::report)
+                .command("ebs.forgetCopy", FeatureLevel.V2, Volumes.ForgetCopy.class, Volumes::forget)
+                .command("ebs.reassignCopy", FeatureLevel.V4, SharedCopies.Reassign.class, SharedCopies::reassign)
+                .command("ebs.reportShared", FeatureLevel.V4, SharedCopies.Report.class, SharedCopies::report)
+                .command("ebs.startSnapshot", FeatureLevel.V2, Snapshots.Start.class, Snapshots::start)
+                .command("ebs.endSnapshot", FeatureLevel.V2, Snapshots.End.class, Snapshots::end)
+                .command("ebs.deleteSnapshot", FeatureLevel.V2, Snapshots.Delete.class, Snapshots::delete);
     }
 
     /** The volumes that tasks of a service use or used last. */

@@ -2,6 +2,7 @@ package io.gantry.control.services.ebs.core;
 
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import java.util.Map;
 
@@ -14,11 +15,8 @@ public enum VolumeStorage {
 
     public static final String TAG = VolumeKey.STORAGE_TAG;
 
-    /** From this feature level on, volumes can be in Ceph. */
-    public static final int LEVEL = 4;
-
     public static VolumeStorage of(View view, Map<String, String> tags) {
-        return view.level() < LEVEL
+        return !view.has(Feature.CEPH_VOLUMES)
                 ? LOCAL
                 : switch (tags.getOrDefault(TAG, "")) {
                     case "local" -> LOCAL;

@@ -25,7 +25,6 @@ import software.amazon.awssdk.services.ec2.model.DeleteTagsRequest;
 /** Declares operations, each with the {@link Members} that it accepts, and commits their edits. */
 public final class Ec2Operations {
     private static final int MAX_ATTEMPTS = 100;
-    private static final int LEVEL = 2;
 
     /** Plans the creation of a resource with a given id. */
     interface Creation<Q> {
@@ -143,9 +142,6 @@ public final class Ec2Operations {
     }
 
     static <Q extends SdkPojo> List<String> commit(RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
-        if (context.state().level() < LEVEL) {
-            throw UNSUPPORTED.apply("VPCs can be changed once all control-plane nodes have been upgraded.");
-        }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             var edit = new Edit(Scope.current(context), request);
             Reply reply = context.earlierReply();

@@ -67,7 +67,6 @@ final class FlowLogs {
     }
 
     private static void create(Edit edit, CreateFlowLogsRequest request) {
-        edit.scope().requireUpgraded();
         INVALID.unless(
                 request.resourceIds().size() <= MAX_RESOURCES,
                 "A request can name at most %d resources.".formatted(MAX_RESOURCES));

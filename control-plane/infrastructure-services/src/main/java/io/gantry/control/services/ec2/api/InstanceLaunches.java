@@ -106,7 +106,6 @@ final class InstanceLaunches {
 
     private static void run(Edit edit, RunInstancesRequest request) {
         Scope scope = edit.scope();
-        scope.requireUpgraded();
         INVALID.unless(
                 request.minCount() >= 1 && request.minCount() <= Math.min(request.maxCount(), MAX_COUNT),
                 "MinCount must be from 1 to MaxCount, and at most " + MAX_COUNT + '.');

@@ -102,7 +102,6 @@ final class Ipv6Ranges {
     }
 
     private static void createGateway(Edit edit, CreateEgressOnlyInternetGatewayRequest request, String id) {
-        edit.scope().requireUpgraded();
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
         var attachment = InternetGatewayAttachment.builder()
                 .vpcId(vpcId)
@@ -118,7 +117,6 @@ final class Ipv6Ranges {
 
     /** The VPC with a /56 of the range for documentation. No group of its text starts with a zero. */
     static VpcConfig withRange(Scope scope, String vpcId, VpcConfig vpc) {
-        scope.requireUpgraded();
         Ec2Errors.require(
                 vpc.ipv6Cidrs().size() < MAX_RANGES,
                 "CidrLimitExceeded",

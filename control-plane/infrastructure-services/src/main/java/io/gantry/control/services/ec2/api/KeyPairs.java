@@ -116,7 +116,6 @@ final class KeyPairs {
     }
 
     private static void store(Edit edit, String name, String publicKey) {
-        edit.scope().requireUpgraded();
         INVALID.unless(name.matches("[ -~]{1,255}"), "KeyName has 1 to 255 ASCII characters.");
         Ec2Errors.require(
                 publicKey.length() <= MAX_KEY_LENGTH && publicKey.matches("(?s)ssh-(rsa|ed25519) +AAAA.*"),

@@ -48,7 +48,6 @@ final class LaunchTemplateVersions {
                         LaunchTemplateVersions::create,
                         LaunchTemplateVersions::createLaunchTemplateVersionResponse)
                 .sensitive()
-                .formerlyHashed()
                 .idempotentBy("ClientToken")
                 .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(

@@ -46,8 +46,7 @@ final class LaunchTemplates {
                         (scope, id) -> CreateLaunchTemplateResponse.builder()
                                 .launchTemplate(LISTING.one(scope, id))
                                 .build())
-                .sensitive()
-                .formerlyHashed();
+                .sensitive();
         ec2.writes(
                         ModifyLaunchTemplateRequest.class,
                         NAMED + "DefaultVersion",

@@ -130,7 +130,6 @@ final class Peerings {
 
     private static void create(Edit edit, CreateVpcPeeringConnectionRequest request, String id) {
         Scope scope = edit.scope();
-        scope.requireUpgraded();
         UNSUPPORTED.unless(
                 Objects.requireNonNullElse(request.peerOwnerId(), scope.account())
                                 .equals(scope.account())

@@ -33,9 +33,6 @@ final class Permissions {
     /** Validates a permission and returns its rules in canonical form. */
     static List<SecurityGroupRule> split(
             Scope scope, Resource<SecurityGroup> group, boolean egress, IpPermission permission) {
-        if (!permission.prefixListIds().isEmpty()) {
-            scope.requireUpgraded();
-        }
         SecurityGroupRule traffic =
                 traffic(permission).groupId(group.id()).isEgress(egress).build();
         var rules = new ArrayList<SecurityGroupRule>();

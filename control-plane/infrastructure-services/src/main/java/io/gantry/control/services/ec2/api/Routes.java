@@ -111,9 +111,6 @@ final class Routes {
                 ipv6 || target.startsWith("pcx-") != destination.equals(IpRange.ANYWHERE),
                 "Gantry supports only routes with the destination %s, and narrower ones to a peering connection."
                         .formatted(IpRange.ANYWHERE));
-        if (ipv6) {
-            edit.scope().requireUpgraded();
-        }
         var route = ipv6
                 ? Route.builder().destinationIpv6CidrBlock(destination)
                 : Route.builder().destinationCidrBlock(destination);

@@ -39,11 +39,6 @@ record Scope(RequestContext context, View view) {
         return id;
     }
 
-    /** For a write that a node below feature level 3 could not read. */
-    void requireUpgraded() {
-        context.requireLevel(3, Ec2Errors.UNSUPPORTED);
-    }
-
     String account() {
         return context.region().account();
     }

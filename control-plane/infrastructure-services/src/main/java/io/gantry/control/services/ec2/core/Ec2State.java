@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.View;
@@ -152,7 +153,7 @@ public final class Ec2State {
                         AddressPools.PUBLIC_CURSORS,
                         AddressPools.PUBLIC,
                         Vnis.TABLE)
-                .command("ec2.change", 2, Ec2Change.class, Ec2Change::apply)
+                .command("ec2.change", FeatureLevel.V2, Ec2Change.class, Ec2Change::apply)
                 .reply("ec2.changed", Ec2Change.Applied.class);
     }
 

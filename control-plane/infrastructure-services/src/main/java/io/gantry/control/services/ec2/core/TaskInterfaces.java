@@ -9,7 +9,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.FairShare;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
@@ -119,9 +119,9 @@ public final class TaskInterfaces {
                     new AddressPools.PublicAddress(
                             IpRange.format(publicIp),
                             created.id(),
-                            tx.level() < FairShare.LEVEL
-                                    ? null
-                                    : DefaultVpc.regionOf(tx).account()));
+                            tx.has(Feature.PUBLIC_ADDRESS_OWNERS)
+                                    ? DefaultVpc.regionOf(tx).account()
+                                    : null));
         }
         return created;
     }

@@ -3,6 +3,7 @@ package io.gantry.control.services.efs.core;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -32,7 +33,8 @@ public final class FileSystemDeletions {
     private FileSystemDeletions() {}
 
     static void declare(Schema.Builder schema) {
-        schema.tables(TABLE).command("efs.deleteFileSystem", 2, DeleteFileSystem.class, FileSystemDeletions::delete);
+        schema.tables(TABLE)
+                .command("efs.deleteFileSystem", FeatureLevel.V2, DeleteFileSystem.class, FileSystemDeletions::delete);
     }
 
     private static Reply delete(Tx tx, DeleteFileSystem command) {

@@ -8,6 +8,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -47,9 +48,13 @@ public final class MountTargets {
     private MountTargets() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("efs.createMountTarget", 2, CreateMountTarget.class, MountTargets::create)
-                .command("efs.setMountTargetGroups", 2, SetMountTargetGroups.class, MountTargets::setGroups)
-                .command("efs.deleteMountTarget", 2, DeleteMountTarget.class, MountTargets::delete);
+        schema.command("efs.createMountTarget", FeatureLevel.V2, CreateMountTarget.class, MountTargets::create)
+                .command(
+                        "efs.setMountTargetGroups",
+                        FeatureLevel.V2,
+                        SetMountTargetGroups.class,
+                        MountTargets::setGroups)
+                .command("efs.deleteMountTarget", FeatureLevel.V2, DeleteMountTarget.class, MountTargets::delete);
     }
 
     /** The interface of a mount target that exists. */

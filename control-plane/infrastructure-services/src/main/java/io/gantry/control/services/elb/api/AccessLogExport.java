@@ -70,7 +70,6 @@ public record AccessLogExport(NodeContext node, AccountRegion region) {
 
     /** The caller writes AWS's test file, which proves that it may write to the destination. */
     static void prepare(RequestContext context, Destination destination) {
-        context.requireLevel(S3AccessLogs.LEVEL, INVALID);
         // Workers write the logs with their own keys.
         INVALID.unless(
                 context.region()

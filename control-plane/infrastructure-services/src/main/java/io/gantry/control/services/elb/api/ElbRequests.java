@@ -104,7 +104,6 @@ final class ElbRequests {
      */
     @SuppressWarnings("unchecked") // The reply holds the resource of the command.
     static <M> Resource<M> put(RequestContext context, Supplier<Resource<M>> next) {
-        INVALID.unless(context.state().level() >= 2, "Load balancers are available once all nodes have been upgraded");
         Reply reply = context.earlierReply();
         for (int attempt = 0; attempt < MAX_ATTEMPTS && (reply == null || isConflict(reply)); attempt++) {
             reply = context.log().commit(new ElbCommands.Put(next.get()));

@@ -4,6 +4,8 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.FairShare;
+import io.gantry.control.kernel.state.FeatureLevel;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -38,7 +40,7 @@ public final class BalancerAddresses {
     private BalancerAddresses() {}
 
     static void declare(Schema.Builder schema) {
-        schema.tables(POOL).command("elb.setRanges", 2, SetRanges.class, BalancerAddresses::setRanges);
+        schema.tables(POOL).command("elb.setRanges", FeatureLevel.V2, SetRanges.class, BalancerAddresses::setRanges);
         BalancerNodes.declare(schema);
         SharedBalancers.declare(schema);
     }
@@ -87,7 +89,7 @@ public final class BalancerAddresses {
 
     /** Rejects a new balancer if the free addresses are reserved for other accounts. */
     static Reply.@Nullable Rejected validateShare(Tx tx, String balancerArn) {
-        if (tx.level() < FairShare.LEVEL || tx.get(BalancerNodes.PLACEMENTS, balancerArn) != null) {
+        if (!tx.has(Feature.BALANCER_ADDRESS_SHARES) || tx.get(BalancerNodes.PLACEMENTS, balancerArn) != null) {
             return null;
         }
         String account = Check.present(tx.realm(), "realm").account();

@@ -5,6 +5,7 @@ import io.gantry.common.patch.KeyedList;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -62,8 +63,8 @@ public final class BalancerNodes {
 
     static void declare(Schema.Builder schema) {
         schema.tables(PLACEMENTS, STATUS)
-                .command("elb.place", 2, Place.class, BalancerNodes::place)
-                .command("elb.reportNode", 2, ReportNode.class, BalancerNodes::report);
+                .command("elb.place", FeatureLevel.V2, Place.class, BalancerNodes::place)
+                .command("elb.reportNode", FeatureLevel.V2, ReportNode.class, BalancerNodes::report);
     }
 
     public static Stream<Placement> placements(View view) {

@@ -3,6 +3,7 @@ package io.gantry.control.services.elb.core;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -44,25 +45,25 @@ public final class ElbCommands {
     private ElbCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("elb.put", 2, Put.class, ElbCommands::put)
+        schema.command("elb.put", FeatureLevel.V2, Put.class, ElbCommands::put)
                 .command(
                         "elb.deleteBalancer",
-                        2,
+                        FeatureLevel.V2,
                         DeleteBalancer.class,
                         (tx, delete) -> BalancerWrites.delete(tx, delete.arn()))
                 .command(
                         "elb.deleteListener",
-                        2,
+                        FeatureLevel.V2,
                         DeleteListener.class,
                         (tx, delete) -> ListenerWrites.deleteListener(tx, delete.arn()))
-                .command("elb.deleteGroup", 2, DeleteGroup.class, ElbCommands::deleteGroup)
+                .command("elb.deleteGroup", FeatureLevel.V2, DeleteGroup.class, ElbCommands::deleteGroup)
                 .command(
                         "elb.setPriorities",
-                        2,
+                        FeatureLevel.V2,
                         SetPriorities.class,
                         (tx, set) -> ListenerWrites.setPriorities(tx, set.priorities()))
-                .command("elb.registerTargets", 2, RegisterTargets.class, ElbCommands::register)
-                .command("elb.deregisterTargets", 2, DeregisterTargets.class, ElbCommands::deregister);
+                .command("elb.registerTargets", FeatureLevel.V2, RegisterTargets.class, ElbCommands::register)
+                .command("elb.deregisterTargets", FeatureLevel.V2, DeregisterTargets.class, ElbCommands::deregister);
     }
 
     @SuppressWarnings("unchecked") // Each case has tested the class of the model.

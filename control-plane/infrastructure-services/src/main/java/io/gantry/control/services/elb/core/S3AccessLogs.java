@@ -12,7 +12,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 
 /** Access logs for S3. Workers write them to a log group, from which the leader copies them. */
 public final class S3AccessLogs {
-    public static final int LEVEL = 3;
     public static final String GROUP = "/aws/elasticloadbalancing/s3-delivery";
 
     /** How far a log stream has been copied. */

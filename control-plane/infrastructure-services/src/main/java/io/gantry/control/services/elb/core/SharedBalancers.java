@@ -8,6 +8,7 @@ import io.gantry.common.traffic.SharedPort;
 import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -28,7 +29,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 
 /** Stores which balancers are served on the addresses of workers' machines, and the names and ports that they own. */
 public final class SharedBalancers {
-    public static final int LEVEL = 4;
 
     /**
      * A balancer on the workers' addresses. It keeps a name or port for as long as it claims it.
@@ -77,12 +77,12 @@ public final class SharedBalancers {
 
     static void declare(Schema.Builder schema) {
         schema.tables(TABLE, POOL)
-                .command("elb.setSharedAddresses", LEVEL, SetPool.class, (tx, set) -> {
+                .command("elb.setSharedAddresses", FeatureLevel.V4, SetPool.class, (tx, set) -> {
                     tx.put(POOL, set.pool());
                     return Reply.DONE;
                 })
-                .command("elb.putShared", LEVEL, Put.class, SharedBalancers::put)
-                .command("elb.removeShared", LEVEL, Remove.class, (tx, remove) -> {
+                .command("elb.putShared", FeatureLevel.V4, Put.class, SharedBalancers::put)
+                .command("elb.removeShared", FeatureLevel.V4, Remove.class, (tx, remove) -> {
                     tx.remove(TABLE, remove.balancerArn());
                     return Reply.DONE;
                 });

@@ -5,6 +5,7 @@ import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
@@ -39,7 +40,7 @@ public final class Targets {
 
     static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("elb.reportHealth", 2, ReportHealth.class, Targets::report)
+                .command("elb.reportHealth", FeatureLevel.V2, ReportHealth.class, Targets::report)
                 .deadline(Expiry.END_TARGET_DRAIN, Targets::endDrain);
     }
 

@@ -59,10 +59,7 @@ public final class IamOperations {
     }
 
     <Q extends SdkPojo> Operation<Q> write(Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
-        return common(service.write(type, (context, request) -> {
-            INVALID.unless(context.state().level() >= 2, "IAM is available once all nodes have been upgraded.");
-            return run(context, request, handler);
-        }));
+        return common(service.write(type, (context, request) -> run(context, request, handler)));
     }
 
     <Q extends SdkPojo> Operation<Q> writeVoid(Class<Q> type, BiConsumer<IamCall, Q> handler) {

@@ -2,7 +2,6 @@ package io.gantry.control.services.iam.core;
 
 import io.gantry.common.table.BundledTable;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.View;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AwsManagedPolicies {
     public static final String ARN_PREFIX = "arn:aws:iam::aws:policy/";
-
-    /** An older node would ignore such a policy, also one that denies. */
-    private static final int PUBLISHED_LEVEL = 3;
 
     private static final long CREATED_AT_MILLIS =
             Instant.parse("2015-02-06T00:00:00Z").toEpochMilli();
@@ -49,8 +45,8 @@ public final class AwsManagedPolicies {
         }
     }
 
-    public static @Nullable Resource<ManagedPolicy> find(View view, String arn) {
-        return BY_ARN.containsKey(arn) || view.level() < PUBLISHED_LEVEL ? BY_ARN.get(arn) : Published.ALL.get(arn);
+    public static @Nullable Resource<ManagedPolicy> find(String arn) {
+        return BY_ARN.containsKey(arn) ? BY_ARN.get(arn) : Published.ALL.get(arn);
     }
 
     /** In no particular order. The rows have version 0. */

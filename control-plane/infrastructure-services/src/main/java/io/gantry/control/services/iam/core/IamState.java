@@ -111,7 +111,7 @@ public final class IamState {
     /** The AWS managed policy or the account's own policy with an ARN, or null. */
     public static @Nullable Resource<ManagedPolicy> findPolicy(View view, String account, String arn) {
         return arn.startsWith(AwsManagedPolicies.ARN_PREFIX)
-                ? AwsManagedPolicies.find(view, arn)
+                ? AwsManagedPolicies.find(arn)
                 : findByArn(view, POLICIES, account, arn);
     }
 }

@@ -3,6 +3,7 @@ package io.gantry.control.services.iam.core;
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
@@ -34,9 +35,9 @@ public final class UserKeys {
     static void declare(Schema.Builder schema) {
         schema.tables(IamState.ACCESS_KEYS)
                 .reply("iam.keyCreated", Created.class)
-                .command("iam.createKey", 2, Create.class, UserKeys::create)
-                .command("iam.setKeyActive", 2, SetActive.class, UserKeys::setActive)
-                .command("iam.deleteKey", 2, Delete.class, UserKeys::delete);
+                .command("iam.createKey", FeatureLevel.V2, Create.class, UserKeys::create)
+                .command("iam.setKeyActive", FeatureLevel.V2, SetActive.class, UserKeys::setActive)
+                .command("iam.deleteKey", FeatureLevel.V2, Delete.class, UserKeys::delete);
     }
 
     /** The keys of the user with a row id, in the order of their ids. */

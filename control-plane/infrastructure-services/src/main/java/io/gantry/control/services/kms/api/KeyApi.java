@@ -73,9 +73,6 @@ public record KeyApi(KeyPolicies policies) {
     }
 
     private SdkPojo create(RequestContext context, CreateKeyRequest request) {
-        Keys.UNSUPPORTED.unless(
-                context.state().level() >= KmsState.FEATURE_LEVEL,
-                "Keys can be created once all nodes have been upgraded.");
         String policy = Objects.requireNonNullElse(request.policy(), KeyPolicies.defaultPolicy(context.region()));
         var key = StoredKey.of(RequestMembers.text(request, "Description"), policy);
         var row = Resource.of(context.node().ids().uuid().toString(), key).withTags(RequestMembers.tags(request));

@@ -7,6 +7,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -16,7 +17,6 @@ import java.util.List;
 
 /** Declares the state of KMS. */
 public final class KmsState {
-    public static final int FEATURE_LEVEL = 3;
     private static final String NOT_FOUND = "NotFoundException";
 
     /** An alias; its row also references the key. */
@@ -48,7 +48,7 @@ public final class KmsState {
     public static void declare(Schema.Builder schema) {
         KEYS.declare(schema);
         ALIASES.declare(schema);
-        schema.command("kms.scheduleDeletion", FEATURE_LEVEL, ScheduleDeletion.class, KmsState::schedule)
+        schema.command("kms.scheduleDeletion", FeatureLevel.V3, ScheduleDeletion.class, KmsState::schedule)
                 .deadline(Expiry.DELETE_KMS_KEY, KmsState::expire);
     }
 

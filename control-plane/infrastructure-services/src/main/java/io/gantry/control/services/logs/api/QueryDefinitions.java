@@ -20,7 +20,6 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.QueryDefinition;
 
 /** Serves saved queries. As in AWS, their text is not parsed, and their groups need not exist. */
 public final class QueryDefinitions {
-    private static final int LEVEL = 4;
     private static final int MAX_GROUPS = 50;
     private static final Paging PAGING = new Paging(1_000, INVALID);
 
@@ -33,7 +32,6 @@ public final class QueryDefinitions {
     }
 
     private static SdkPojo put(RequestContext context, PutQueryDefinitionRequest request) {
-        context.requireLevel(LEVEL, INVALID);
         INVALID.unless(
                 request.logGroupNames().size() <= MAX_GROUPS,
                 "A query can read at most " + MAX_GROUPS + " log groups.");
@@ -63,7 +61,6 @@ public final class QueryDefinitions {
     }
 
     private static SdkPojo delete(RequestContext context, DeleteQueryDefinitionRequest request) {
-        context.requireLevel(LEVEL, INVALID);
         context.resources(QUERY_DEFINITIONS).delete(request.queryDefinitionId());
         return DeleteQueryDefinitionResponse.builder().success(true).build();
     }

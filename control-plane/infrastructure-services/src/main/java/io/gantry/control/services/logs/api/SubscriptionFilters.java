@@ -37,7 +37,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Serves subscription filters, and passes the new events that they match to their functions. */
 public final class SubscriptionFilters {
-    private static final int LEVEL = 3;
     private static final int MAX_ATTEMPTS = 4;
     private static final int MAX_FILTERS_PER_GROUP = 2;
 
@@ -73,7 +72,6 @@ public final class SubscriptionFilters {
     }
 
     private static void put(RequestContext context, PutSubscriptionFilterRequest request) {
-        context.requireLevel(LEVEL, INVALID);
         String group = LogRequests.group(context, request);
         var _ = LogRequests.pattern(request.filterPattern());
         String function = FunctionArns.name(request.destinationArn());

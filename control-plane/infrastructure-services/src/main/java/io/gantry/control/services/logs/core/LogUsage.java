@@ -1,5 +1,6 @@
 package io.gantry.control.services.logs.core;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
@@ -10,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Counts the stored bytes of log groups, and divides the log quota between them. */
 public final class LogUsage {
     public static final String QUOTA_EXCEEDED = "ServiceQuotaExceededException";
-
-    /** Groups are counted and limited from this feature level on. */
-    private static final int LEVEL = 3;
 
     /**
      * A group may hold this many times the bytes that remain free. So the largest group is the first to be rejected, at
@@ -62,7 +60,8 @@ public final class LogUsage {
                             + quotaBytes
                             + " bytes is full. Delete logs, shorten their retention or raise log-quota.");
         }
-        if (view.level() >= LEVEL && Math.ceilDiv(bytesOf(view, group) + bytes, MAX_RATIO_TO_FREE) > free) {
+        if (view.has(Feature.LOG_GROUP_SHARES)
+                && Math.ceilDiv(bytesOf(view, group) + bytes, MAX_RATIO_TO_FREE) > free) {
             return new Rejected(
                     QUOTA_EXCEEDED,
                     "The log group "
@@ -77,7 +76,7 @@ public final class LogUsage {
     /** Counts bytes that are about to be added to a stream or, if negative, removed from it. */
     static void charge(Tx tx, String stream, long bytes) {
         tx.put(LogsState.USAGE, new LogsState.Usage(LogsState.storedBytes(tx) + bytes));
-        if (tx.level() >= LEVEL) {
+        if (tx.has(Feature.LOG_GROUP_USAGE)) {
             String group = stream.substring(0, stream.indexOf(':'));
             long sum = bytesOf(tx, group) + bytes;
             if (sum == 0) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.logs.core;
 
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -75,12 +76,12 @@ public final class LogsState {
         QUERY_DEFINITIONS.declare(schema);
         Deliveries.declare(schema);
         schema.tables(STREAMS, SEGMENTS, USAGE, LogUsage.GROUPS)
-                .command("logs.createStream", 2, CreateStream.class, LogTransitions::createStream)
-                .command("logs.deleteStream", 2, DeleteStream.class, LogTransitions::deleteStream)
-                .command("logs.deleteGroup", 2, DeleteGroup.class, LogTransitions::deleteGroup)
-                .command("logs.append", 2, AppendEvents.class, LogTransitions::append)
-                .command("logs.compact", 2, CompactSegments.class, LogTransitions::compact)
-                .command("logs.expire", 2, ExpireEvents.class, LogTransitions::expire);
+                .command("logs.createStream", FeatureLevel.V2, CreateStream.class, LogTransitions::createStream)
+                .command("logs.deleteStream", FeatureLevel.V2, DeleteStream.class, LogTransitions::deleteStream)
+                .command("logs.deleteGroup", FeatureLevel.V2, DeleteGroup.class, LogTransitions::deleteGroup)
+                .command("logs.append", FeatureLevel.V2, AppendEvents.class, LogTransitions::append)
+                .command("logs.compact", FeatureLevel.V2, CompactSegments.class, LogTransitions::compact)
+                .command("logs.expire", FeatureLevel.V2, ExpireEvents.class, LogTransitions::expire);
     }
 
     static Rejected notFound(String kind) {

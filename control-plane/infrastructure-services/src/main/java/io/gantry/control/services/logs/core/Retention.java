@@ -1,6 +1,7 @@
 package io.gantry.control.services.logs.core;
 
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -15,15 +16,12 @@ public record Retention(long oldestMillis) {
     /** How long a stream outlives its last event, since every task leaves a stream behind. */
     private static final long EMPTY_STREAM_MILLIS = Duration.ofDays(30).toMillis();
 
-    /** Abandoned streams are deleted from this feature level on. */
-    private static final int ABANDONED_LEVEL = 3;
-
     /** The awslogs driver and FireLens end a stream's name with the id of its task or container. */
     private static final Pattern TASK_STREAM = Pattern.compile(".*[/-][0-9a-f]{32}|[0-9a-f]{64}");
 
     /** Whether a task has left a stream without ever writing to it; no retention keeps that. */
     public static boolean isAbandoned(View view, LogStream stream, long nowMillis) {
-        return view.level() >= ABANDONED_LEVEL
+        return view.has(Feature.ABANDONED_LOG_STREAMS)
                 && stream.nextSequence() == 0
                 && stream.createdAtMillis() + EMPTY_STREAM_MILLIS < nowMillis
                 && TASK_STREAM.matcher(stream.name()).matches();

@@ -7,7 +7,6 @@ import software.amazon.awssdk.services.resourcegroups.model.ResourceQuery;
 
 /** A resource group and its query. */
 public record StoredResourceGroup(Group group, ResourceQuery query) {
-    public static final int LEVEL = 3;
 
     /** By name. */
     public static final ResourceType<StoredResourceGroup> TYPE = ResourceType.of(

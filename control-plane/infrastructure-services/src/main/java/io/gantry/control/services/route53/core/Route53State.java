@@ -1,6 +1,7 @@
 package io.gantry.control.services.route53.core;
 
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
 import java.util.Locale;
@@ -29,8 +30,8 @@ public final class Route53State {
         ZONES.declare(schema);
         ServiceName.TYPE.declare(schema);
         schema.tables(Records.TABLE, Records.USAGE)
-                .command("route53.changeRecords", 2, ChangeRecords.class, ChangeRecords::apply)
-                .command("route53.deleteZone", 2, DeleteZone.class, DeleteZone::apply);
+                .command("route53.changeRecords", FeatureLevel.V2, ChangeRecords.class, ChangeRecords::apply)
+                .command("route53.deleteZone", FeatureLevel.V2, DeleteZone.class, DeleteZone::apply);
     }
 
     /** The id of a zone, from at least 20 random letters or digits. */

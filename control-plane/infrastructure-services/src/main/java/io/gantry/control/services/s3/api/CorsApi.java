@@ -12,8 +12,6 @@ import software.amazon.awssdk.services.s3.model.PutBucketCorsRequest;
 
 /** Validates and stores a bucket's CORS rules. */
 final class CorsApi {
-    /** A node below it would ignore the rules. */
-    private static final int LEVEL = 3;
 
     private static final int MAX_RULES = 100;
     private static final int MAX_JSON_LENGTH = 64 << 10;
@@ -37,10 +35,6 @@ final class CorsApi {
     }
 
     private static void put(BucketCall call, PutBucketCorsRequest request) {
-        Errors.require(
-                call.root().level() >= LEVEL,
-                INVALID,
-                "CORS needs feature level 3. Finish the upgrade of all nodes first.");
         List<CORSRule> rules = request.corsConfiguration().corsRules();
         Errors.require(
                 !rules.isEmpty() && rules.size() <= MAX_RULES,

@@ -91,11 +91,11 @@ final class ObjectLists {
                 .build();
     }
 
-    /** Below level 3, a token may reach a node that knows no check value. */
     private String tokenOf(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
-                + (call.root().level() < 3 ? "" : '.' + Integer.toHexString((bucket + key).hashCode()));
+                + '.'
+                + Integer.toHexString((bucket + key).hashCode());
     }
 
     private String keyOf(String token) {

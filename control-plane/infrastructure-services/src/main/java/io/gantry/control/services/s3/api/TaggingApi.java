@@ -78,9 +78,7 @@ final class TaggingApi {
                 .map(it -> it.executionAttributes().getAttribute(DERIVED_FROM))
                 .orElse(null);
         call.commit(
-                read == null || call.root().level() < ConfigureIf.LEVEL
-                        ? change
-                        : new ConfigureIf(change, read.settings().get(change.setting())));
+                read == null ? change : new ConfigureIf(change, read.settings().get(change.setting())));
     }
 
     private static SdkPojo getObjectTagging(BucketCall call, GetObjectTaggingRequest request) {

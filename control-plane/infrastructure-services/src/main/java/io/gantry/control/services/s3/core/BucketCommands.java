@@ -20,9 +20,7 @@ public final class BucketCommands {
             BucketRow.Ref bucket, String setting, @Nullable String value) implements Command {}
 
     /** Replaces one setting, unless it no longer has the expected value. */
-    public record ConfigureIf(Configure change, @Nullable String expected) implements Command {
-        public static final int LEVEL = 3;
-    }
+    public record ConfigureIf(Configure change, @Nullable String expected) implements Command {}
 
     /** Deletes an empty bucket with its incomplete uploads, in the bucket's account and region. */
     public record Delete(BucketRow.Ref bucket) implements Command {}

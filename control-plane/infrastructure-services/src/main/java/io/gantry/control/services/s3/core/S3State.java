@@ -2,6 +2,7 @@ package io.gantry.control.services.s3.core;
 
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.StoredItem;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
@@ -51,20 +52,24 @@ public final class S3State {
                 .quota(OBJECTS, 100_000, QUOTA_EXCEEDED)
                 .quota(UPLOADS, 10_000, QUOTA_EXCEEDED)
                 .quota(PARTS, 100_000, QUOTA_EXCEEDED)
-                .command("s3.createBucket", 2, BucketCommands.Create.class, BucketCommands::create)
-                .command("s3.configureBucket", 2, BucketCommands.Configure.class, BucketCommands::configure)
+                .command("s3.createBucket", FeatureLevel.V2, BucketCommands.Create.class, BucketCommands::create)
+                .command(
+                        "s3.configureBucket",
+                        FeatureLevel.V2,
+                        BucketCommands.Configure.class,
+                        BucketCommands::configure)
                 .command(
                         "s3.configureBucketIf",
-                        BucketCommands.ConfigureIf.LEVEL,
+                        FeatureLevel.V3,
                         BucketCommands.ConfigureIf.class,
                         BucketCommands::configureIf)
-                .command("s3.deleteBucket", 2, BucketCommands.Delete.class, BucketCommands::delete)
-                .command("s3.putObject", 2, ObjectCommands.Put.class, ObjectCommands::put)
-                .command("s3.tagObject", 2, ObjectCommands.Tag.class, ObjectCommands::tag)
-                .command("s3.deleteObjects", 2, ObjectCommands.Delete.class, ObjectCommands::delete)
-                .command("s3.createUpload", 2, UploadCommands.Create.class, UploadCommands::create)
-                .command("s3.putPart", 2, UploadCommands.PutPart.class, UploadCommands::putPart)
-                .command("s3.abortUpload", 2, UploadCommands.Abort.class, UploadCommands::abort);
+                .command("s3.deleteBucket", FeatureLevel.V2, BucketCommands.Delete.class, BucketCommands::delete)
+                .command("s3.putObject", FeatureLevel.V2, ObjectCommands.Put.class, ObjectCommands::put)
+                .command("s3.tagObject", FeatureLevel.V2, ObjectCommands.Tag.class, ObjectCommands::tag)
+                .command("s3.deleteObjects", FeatureLevel.V2, ObjectCommands.Delete.class, ObjectCommands::delete)
+                .command("s3.createUpload", FeatureLevel.V2, UploadCommands.Create.class, UploadCommands::create)
+                .command("s3.putPart", FeatureLevel.V2, UploadCommands.PutPart.class, UploadCommands::putPart)
+                .command("s3.abortUpload", FeatureLevel.V2, UploadCommands.Abort.class, UploadCommands::abort);
     }
 
     /** The contents that the objects and parts of an account and region use. */

@@ -26,7 +26,6 @@ import software.amazon.awssdk.services.secretsmanager.model.SecretListEntry;
 
 /** Serves the operations that start and cancel rotations. */
 public final class SecretRotations {
-    private static final int LEVEL = 3;
 
     private SecretRotations() {}
 
@@ -40,7 +39,6 @@ public final class SecretRotations {
     }
 
     private static SdkPojo rotate(RequestContext context, RotateSecretRequest request) {
-        context.requireLevel(LEVEL, INVALID);
         Resource<StoredSecret> secret =
                 Secrets.unowned(Secrets.active(Secrets.writable(context.scope(), request.secretId())));
         String arn = secret.model().arn();

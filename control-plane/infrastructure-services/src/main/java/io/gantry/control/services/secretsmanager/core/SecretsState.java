@@ -6,6 +6,7 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -33,7 +34,11 @@ public final class SecretsState {
     public static void declare(Schema.Builder schema) {
         SECRETS.declare(schema);
         Rotation.TYPE.declare(schema);
-        schema.command("secretsmanager.scheduleDeletion", 2, ScheduleDeletion.class, SecretsState::schedule)
+        schema.command(
+                        "secretsmanager.scheduleDeletion",
+                        FeatureLevel.V2,
+                        ScheduleDeletion.class,
+                        SecretsState::schedule)
                 .deadline(Expiry.DELETE_SECRET, SecretsState::expire);
     }
 

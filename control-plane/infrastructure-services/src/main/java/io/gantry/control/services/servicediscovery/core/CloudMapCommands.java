@@ -8,6 +8,7 @@ import static io.gantry.control.services.servicediscovery.core.CloudMapState.SER
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -67,21 +68,39 @@ public final class CloudMapCommands {
     private CloudMapCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("servicediscovery.createNamespace", 2, CreateNamespace.class, CloudMapCommands::createNamespace)
+        schema.command(
+                        "servicediscovery.createNamespace",
+                        FeatureLevel.V2,
+                        CreateNamespace.class,
+                        CloudMapCommands::createNamespace)
                 .command(
-                        "servicediscovery.updateNamespace", 2, UpdateNamespace.class, CloudMapCommands::updateNamespace)
+                        "servicediscovery.updateNamespace",
+                        FeatureLevel.V2,
+                        UpdateNamespace.class,
+                        CloudMapCommands::updateNamespace)
                 .command(
-                        "servicediscovery.deleteNamespace", 2, DeleteNamespace.class, CloudMapCommands::deleteNamespace)
+                        "servicediscovery.deleteNamespace",
+                        FeatureLevel.V2,
+                        DeleteNamespace.class,
+                        CloudMapCommands::deleteNamespace)
                 .command(
                         "servicediscovery.createService",
-                        2,
+                        FeatureLevel.V2,
                         CreateService.class,
                         (tx, create) -> CloudMapServices.create(tx, create.draft(), create.tags()))
-                .command("servicediscovery.updateService", 2, UpdateService.class, CloudMapCommands::updateService)
-                .command("servicediscovery.registerInstance", 2, RegisterInstance.class, CloudMapCommands::register)
+                .command(
+                        "servicediscovery.updateService",
+                        FeatureLevel.V2,
+                        UpdateService.class,
+                        CloudMapCommands::updateService)
+                .command(
+                        "servicediscovery.registerInstance",
+                        FeatureLevel.V2,
+                        RegisterInstance.class,
+                        CloudMapCommands::register)
                 .command(
                         "servicediscovery.deregisterInstance",
-                        2,
+                        FeatureLevel.V2,
                         DeregisterInstance.class,
                         CloudMapCommands::deregister);
     }

@@ -9,7 +9,6 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.IdSource;
 import io.gantry.control.aws.Destinations;
-import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
@@ -143,7 +142,6 @@ public record Subscriptions(SnsSettings settings) {
         String endpoint = Objects.requireNonNullElse(request.endpoint(), "");
         validateEndpoint(protocol, endpoint);
         if (protocol.equals("sqs")) {
-            context.requireLevel(3, new ErrorType("InvalidParameter"));
             Arn queue = Check.present(Arn.parse(endpoint), endpoint);
             SnsRequests.require(
                     queue.region().equals(context.region().region())

@@ -13,15 +13,12 @@ public record SnsEncryption(FieldCipher cipher) {
     record Header(@Nullable String subject, Map<String, Message.Attribute> attributes) {}
 
     public SubscriptionRow encrypt(SubscriptionRow row) {
-        return row.isHttp() && cipher.isEnabled()
+        return row.isHttp()
                 ? row.withEndpoint(cipher.digest(row.endpoint()), cipher.encrypt(row.endpoint(), row.arn()))
                 : row;
     }
 
     public Message encrypt(Message message) {
-        if (!cipher.isEnabled()) {
-            return message;
-        }
         String header = JsonMapper.shared().writeValueAsString(new Header(message.subject(), message.attributes()));
         return new Message(
                 message.id(),

@@ -1,6 +1,7 @@
 package io.gantry.control.services.sns.core;
 
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -44,8 +45,8 @@ public final class Deliveries {
 
     static void declare(Schema.Builder schema) {
         schema.tables(ROWS, BACKLOGS)
-                .command("sns.enqueue", 2, Enqueue.class, Deliveries::enqueue)
-                .command("sns.endAttempt", 2, EndAttempt.class, Deliveries::endAttempt);
+                .command("sns.enqueue", FeatureLevel.V2, Enqueue.class, Deliveries::enqueue)
+                .command("sns.endAttempt", FeatureLevel.V2, EndAttempt.class, Deliveries::endAttempt);
     }
 
     public static boolean exist(View view) {

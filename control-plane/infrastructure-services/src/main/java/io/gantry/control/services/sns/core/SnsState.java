@@ -3,6 +3,7 @@ package io.gantry.control.services.sns.core;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -45,8 +46,8 @@ public final class SnsState {
         TOPICS.declare(schema);
         SUBSCRIPTIONS.declare(schema);
         Deliveries.declare(schema);
-        schema.command("sns.deleteTopic", 2, DeleteTopic.class, SnsState::deleteTopic)
-                .command("sns.subscribe", 2, Subscribe.class, SnsState::subscribe);
+        schema.command("sns.deleteTopic", FeatureLevel.V2, DeleteTopic.class, SnsState::deleteTopic)
+                .command("sns.subscribe", FeatureLevel.V2, Subscribe.class, SnsState::subscribe);
     }
 
     public static List<Resource<SubscriptionRow>> subscriptions(View view, String topic) {

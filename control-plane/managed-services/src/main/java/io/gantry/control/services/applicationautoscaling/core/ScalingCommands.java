@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -58,14 +59,14 @@ public final class ScalingCommands {
     private ScalingCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("scaling.registerTarget", 2, RegisterTarget.class, ScalingCommands::register)
+        schema.command("scaling.registerTarget", FeatureLevel.V2, RegisterTarget.class, ScalingCommands::register)
                 .command(
                         "scaling.deregisterTarget",
-                        2,
+                        FeatureLevel.V2,
                         DeregisterTarget.class,
                         (tx, command) -> deregister(tx, command.resourceId()))
-                .command("scaling.scale", 2, Scale.class, ScalingCommands::scale)
-                .command("scaling.runAction", 2, RunAction.class, ScalingCommands::runAction)
+                .command("scaling.scale", FeatureLevel.V2, Scale.class, ScalingCommands::scale)
+                .command("scaling.runAction", FeatureLevel.V2, RunAction.class, ScalingCommands::runAction)
                 .onCommit(ScalingCommands::followServices);
     }
 

@@ -3,6 +3,7 @@ package io.gantry.control.services.backup.core;
 import io.gantry.control.aws.restic.core.ResticState;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
@@ -23,7 +24,11 @@ public final class DirectoryJobs {
 
     static void declare(Schema.Builder schema) {
         TYPE.declare(schema);
-        schema.command("backup.deleteUnusedRepository", 2, DeleteUnusedRepository.class, DirectoryJobs::deleteUnused);
+        schema.command(
+                "backup.deleteUnusedRepository",
+                FeatureLevel.V2,
+                DeleteUnusedRepository.class,
+                DirectoryJobs::deleteUnused);
     }
 
     private static Reply deleteUnused(Tx tx, DeleteUnusedRepository command) {

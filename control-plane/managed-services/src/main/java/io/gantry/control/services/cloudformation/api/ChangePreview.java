@@ -9,10 +9,10 @@ import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.deployment.StackLookups;
+import io.gantry.control.services.cloudformation.migration.InitComments;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
-import io.gantry.control.services.cloudformation.template.InitMetadata;
 import io.gantry.control.services.cloudformation.template.Lookups;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import java.util.ArrayList;
@@ -126,7 +126,7 @@ final class ChangePreview {
         ResourceHandler handler = Objects.requireNonNull(ResourceTypes.find(resource.type()));
         ResourceInput before = documents.read(current.properties(), ResourceInput.class);
         var lookups = new Predicted();
-        ObjectNode written = InitMetadata.keep(
+        ObjectNode written = InitComments.keep(
                 before.written(),
                 proposal.template().properties(resource.logicalId(), lookups),
                 () -> documents.committedProperties(

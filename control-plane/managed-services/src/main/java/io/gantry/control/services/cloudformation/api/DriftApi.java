@@ -51,7 +51,6 @@ public record DriftApi(StackDocuments documents) {
     }
 
     private SdkPojo detect(RequestContext context, DetectStackDriftRequest request) {
-        context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
         StackRow stack = stack(context.state(), request.stackName());
         require(stack.status().isUpdatable(), "Drift detection is not supported in the status " + stack.statusName());
 

@@ -36,7 +36,6 @@ final class Imports {
             Proposal proposal,
             StackCalls calls,
             List<Planned> changes) {
-        context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
         var wanted = new HashMap<String, ResourceToImport>();
         request.resourcesToImport().forEach(each -> wanted.put(each.logicalResourceId(), each));
         require(!wanted.isEmpty(), "An import needs ResourcesToImport.");

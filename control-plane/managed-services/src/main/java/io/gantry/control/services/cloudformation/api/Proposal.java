@@ -16,7 +16,6 @@ import io.gantry.control.services.cloudformation.core.Declaration.Retention;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.Revision;
 import io.gantry.control.services.cloudformation.core.StackRow;
-import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ParameterValue;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
@@ -28,7 +27,6 @@ import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import io.gantry.control.services.cloudformation.types.SkipRules;
-import io.gantry.control.services.elasticache.core.CacheState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,12 +87,6 @@ record Proposal(
                     skipped,
                     skips.waivers()::accepted,
                     new StackLookups(context.state(), templates.documents(), calls, _ -> null));
-            if (usesExtensions(body, template, bound, skipped)) {
-                context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
-            }
-            if (bound.resources().values().stream().anyMatch(Proposal::keepsCacheSnapshot)) {
-                context.requireLevel(CacheState.LEVEL, StackRequests.INVALID);
-            }
             if (previous != null) {
                 Transforms.validateUpdate(template);
             }
@@ -117,25 +109,6 @@ record Proposal(
                 skipped);
         proposal.validate(context.state(), StackRow.keyOf(stack.id()));
         return proposal;
-    }
-
-    private static boolean usesExtensions(String body, Template template, BoundTemplate bound, Set<String> skipped) {
-        return !skipped.isEmpty()
-                || template.source().has("Transform")
-                || body.contains("GetStackOutput")
-                || bound.resources().values().stream().anyMatch(Proposal::isExtensionType);
-    }
-
-    private static boolean keepsCacheSnapshot(BoundTemplate.Resource resource) {
-        return resource.type().startsWith("AWS::ElastiCache::")
-                && (resource.deletionPolicy() == BoundTemplate.Policy.SNAPSHOT
-                        || resource.updateReplacePolicy() == BoundTemplate.Policy.SNAPSHOT);
-    }
-
-    private static boolean isExtensionType(BoundTemplate.Resource resource) {
-        return resource.type()
-                .matches(
-                        "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)");
     }
 
     /** The error without the NoEcho values that it quotes. */

@@ -10,11 +10,11 @@ import io.gantry.control.services.cloudformation.core.StackOperation;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackLookups;
+import io.gantry.control.services.cloudformation.migration.InitComments;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
-import io.gantry.control.services.cloudformation.template.InitMetadata;
 import io.gantry.control.services.cloudformation.types.ResourceReader;
 import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import java.util.List;
@@ -58,7 +58,7 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         }
         ResourceHandler handler = run.handler(type);
         StackLookups lookups = run.lookups();
-        ObjectNode written = InitMetadata.keep(
+        ObjectNode written = InitComments.keep(
                 before == null ? null : before.written(),
                 run.template().properties(row.logicalId(), lookups),
                 () -> run.documents().committedProperties(run.stack(), row.logicalId(), lookups));

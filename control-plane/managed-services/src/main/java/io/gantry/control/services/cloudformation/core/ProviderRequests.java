@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudformation.core;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -53,9 +54,18 @@ public final class ProviderRequests {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("cloudformation.attemptProviderRequest", 2, Attempt.class, ProviderRequests::attempt)
-                .command("cloudformation.finishProviderRequest", 2, Finish.class, ProviderRequests::finish)
-                .command("cloudformation.respondToProviderRequest", 2, Respond.class, ProviderRequests::respond)
+                .command(
+                        "cloudformation.attemptProviderRequest",
+                        FeatureLevel.V2,
+                        Attempt.class,
+                        ProviderRequests::attempt)
+                .command(
+                        "cloudformation.finishProviderRequest", FeatureLevel.V2, Finish.class, ProviderRequests::finish)
+                .command(
+                        "cloudformation.respondToProviderRequest",
+                        FeatureLevel.V2,
+                        Respond.class,
+                        ProviderRequests::respond)
                 .deadline(Expiry.EXPIRE_PROVIDER_REQUEST, (tx, id) -> tx.remove(TABLE, id));
     }
 

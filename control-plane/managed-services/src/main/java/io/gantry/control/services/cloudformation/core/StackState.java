@@ -5,6 +5,7 @@ import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
@@ -62,9 +63,6 @@ public final class StackState {
     private static final StoredItem.Kind STACK =
             new StoredItem.Kind("Documents of stacks", "delete the stack, and deploy it again");
 
-    /** The feature level of transforms, skipped resources, imports and drift detection. */
-    public static final int EXTENSIONS_LEVEL = 3;
-
     private StackState() {}
 
     public static void declare(Schema.Builder schema) {
@@ -83,28 +81,32 @@ public final class StackState {
                 .quota(EXISTING, 10_000, "LimitExceededException")
                 .quota(CHANGE_SETS, 10_000, "LimitExceededException")
                 .reply("cloudformation.accepted", Accepted.class)
-                .command("cloudformation.createStack", 2, StackCommands.Create.class, StackCommands::create)
-                .command("cloudformation.deploy", 2, StackCommands.Deploy.class, StackCommands::deploy)
-                .command("cloudformation.control", 2, StackCommands.Control.class, StackCommands::control)
-                .command("cloudformation.protect", 2, StackCommands.Protect.class, StackCommands::protect)
+                .command(
+                        "cloudformation.createStack",
+                        FeatureLevel.V2,
+                        StackCommands.Create.class,
+                        StackCommands::create)
+                .command("cloudformation.deploy", FeatureLevel.V2, StackCommands.Deploy.class, StackCommands::deploy)
+                .command("cloudformation.control", FeatureLevel.V2, StackCommands.Control.class, StackCommands::control)
+                .command("cloudformation.protect", FeatureLevel.V2, StackCommands.Protect.class, StackCommands::protect)
                 .command(
                         "cloudformation.createChangeSet",
-                        2,
+                        FeatureLevel.V2,
                         StackCommands.CreateChangeSet.class,
                         StackCommands::createChangeSet)
                 .command(
                         "cloudformation.deleteChangeSet",
-                        2,
+                        FeatureLevel.V2,
                         StackCommands.DeleteChangeSet.class,
                         StackCommands::deleteChangeSet)
                 .command(
                         "cloudformation.updateResource",
-                        2,
+                        FeatureLevel.V2,
                         ProgressCommands.UpdateResource.class,
                         ProgressCommands::updateResource)
                 .command(
                         "cloudformation.finishPhase",
-                        2,
+                        FeatureLevel.V2,
                         ProgressCommands.FinishPhase.class,
                         ProgressCommands::finishPhase)
                 .deadline(Expiry.FORGET_STACK, StackState::forget)

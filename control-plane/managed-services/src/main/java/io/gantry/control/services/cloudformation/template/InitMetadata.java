@@ -5,10 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -43,26 +41,9 @@ public final class InitMetadata {
         return result;
     }
 
-    /**
-     * The stored properties if the new ones only add the comments, which release 0.2.0 lacks. That must replace
-     * nothing.
-     *
-     * @param committed the properties that the deployed template gives now
-     */
-    public static ObjectNode keep(@Nullable ObjectNode stored, ObjectNode written, Supplier<ObjectNode> committed) {
-        if (stored == null || !stored.findPath("UserData").isString()) {
-            return written;
-        }
-        String before = stored.findPath("UserData").asString();
-        ObjectNode without = written.deepCopy();
-        ObjectNode owner = without.findParent("UserData");
-        if (owner == null
-                || !decode(owner.path("UserData").asString(""))
-                        .startsWith(decode(before) + '\n' + UserData.INIT_PREFIX)) {
-            return written;
-        }
-        owner.put("UserData", before);
-        return without.equals(stored) && written.equals(committed.get()) ? stored : written;
+    /** Whether one user data is another with the comments appended; both are in Base64. */
+    public static boolean addsComments(String before, String after) {
+        return decode(after).startsWith(decode(before) + '\n' + UserData.INIT_PREFIX);
     }
 
     /** Empty for text that is not Base64, which its API rejects. */

@@ -121,11 +121,9 @@ record DeploymentStarts(HookTargets hooks) {
                         .formatted(event, hook));
             }
         });
-        Deployment primary = TrafficRoutes.serving(
-                context.state(),
-                context.state().level(),
-                GroupValidator.service(context.state(), group.service()),
-                info);
+        Deployment primary =
+                TrafficRoutes.serving(context.state(), GroupValidator.service(context.state(), group.service()), info);
+
         if (primary == null) {
             throw AwsErrors.of("InvalidECSServiceException", "The ECS service has no primary task set.");
         }

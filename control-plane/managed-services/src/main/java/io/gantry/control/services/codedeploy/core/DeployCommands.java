@@ -7,6 +7,7 @@ import static io.gantry.control.services.codedeploy.core.DeployState.REVISIONS;
 
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -47,20 +48,28 @@ public final class DeployCommands {
     private DeployCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("codedeploy.start", 2, Start.class, DeployCommands::start)
+        schema.command("codedeploy.start", FeatureLevel.V2, Start.class, DeployCommands::start)
                 .command(
                         "codedeploy.stop",
-                        2,
+                        FeatureLevel.V2,
                         Stop.class,
                         (tx, stop) -> onActive(tx, stop.id(), row -> stop(tx, row, stop.rollback())))
                 .command(
                         "codedeploy.continue",
-                        2,
+                        FeatureLevel.V2,
                         Continue.class,
                         (tx, go) -> onActive(tx, go.id(), row -> endWait(tx, row, go.waiting())))
-                .command("codedeploy.reportHook", 2, ReportHook.class, DeployCommands::report)
-                .command("codedeploy.deleteGroup", 2, DeleteGroup.class, (tx, delete) -> deleteGroup(tx, delete.id()))
-                .command("codedeploy.deleteApplication", 2, DeleteApplication.class, DeployCommands::deleteApplication);
+                .command("codedeploy.reportHook", FeatureLevel.V2, ReportHook.class, DeployCommands::report)
+                .command(
+                        "codedeploy.deleteGroup",
+                        FeatureLevel.V2,
+                        DeleteGroup.class,
+                        (tx, delete) -> deleteGroup(tx, delete.id()))
+                .command(
+                        "codedeploy.deleteApplication",
+                        FeatureLevel.V2,
+                        DeleteApplication.class,
+                        DeployCommands::deleteApplication);
     }
 
     private static Reply start(Tx tx, Start start) {
@@ -78,7 +87,7 @@ public final class DeployCommands {
         }
         Service service = tx.get(EcsTables.SERVICES, start.plan().service());
         var primary = service == null ? null : service.primarySet();
-        var serving = service == null ? null : TrafficRoutes.serving(tx, tx.level(), service, start.info());
+        var serving = service == null ? null : TrafficRoutes.serving(tx, service, start.info());
         long original = start.plan().original().taskSet();
         if (primary == null || serving == null || (primary.number() != original && serving.number() != original)) {
             return new Reply.Refused(Reply.Cause.STALE, "The primary task set has changed. Please try again.");

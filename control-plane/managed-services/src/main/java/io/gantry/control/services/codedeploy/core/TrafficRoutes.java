@@ -2,6 +2,7 @@ package io.gantry.control.services.codedeploy.core;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
@@ -85,9 +86,9 @@ public final class TrafficRoutes {
      * The task set that a new deployment starts from: the primary one, unless a stopped deployment has left at least
      * half of the production traffic with another that runs. Null without a primary task set.
      */
-    public static @Nullable Deployment serving(View view, int level, Service service, DeploymentInfo info) {
+    public static @Nullable Deployment serving(View view, Service service, DeploymentInfo info) {
         Deployment primary = service.primarySet();
-        if (primary == null || level < 4) {
+        if (primary == null || !view.has(Feature.TRAFFIC_TASK_SET_AS_ORIGINAL)) {
             return primary;
         }
         List<String> own = groupsOf(primary);

@@ -15,7 +15,6 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.dynamodb.core.DynamoDbState.TableRow;
-import io.gantry.control.services.engines.core.EngineState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,7 +143,6 @@ public record TableApi(TableEngine engine) {
     }
 
     private SdkPojo create(RequestContext context, CreateTableRequest request) {
-        context.requireLevel(EngineState.LEVEL, VALIDATION);
         if (context.earlierReply() != null) {
             return CreateTableResponse.builder()
                     .tableDescription(describe(TABLE.get(context, request)))

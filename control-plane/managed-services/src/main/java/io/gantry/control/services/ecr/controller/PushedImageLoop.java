@@ -30,8 +30,7 @@ public final class PushedImageLoop implements RegionLoop.Step {
                 new RegionLoop.Job(
                         node.loops().leader(),
                         Duration.ofSeconds(2),
-                        state -> state.level() >= ResumeStarts.LEVEL
-                                && state.get(EcrState.IMAGES).size() > 0
+                        state -> state.get(EcrState.IMAGES).size() > 0
                                 && state.get(EcsTables.SERVICES).size() > 0,
                         false,
                         PushedImageLoop::new));

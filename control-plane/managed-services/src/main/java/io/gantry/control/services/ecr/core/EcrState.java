@@ -3,6 +3,7 @@ package io.gantry.control.services.ecr.core;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -64,7 +65,7 @@ public final class EcrState {
                 .quota(TAGS, 200_000, LIMIT_EXCEEDED)
                 .quota(LAYERS, 500_000, LIMIT_EXCEEDED)
                 .quota(UPLOADS, 10_000, LIMIT_EXCEEDED)
-                .command("ecr.deleteRepository", 2, DeleteRepository.class, EcrState::delete);
+                .command("ecr.deleteRepository", FeatureLevel.V2, DeleteRepository.class, EcrState::delete);
         LayerCommands.declare(schema);
         ImageCommands.declare(schema);
     }

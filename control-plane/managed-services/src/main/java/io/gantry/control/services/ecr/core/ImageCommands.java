@@ -11,6 +11,7 @@ import io.gantry.common.model.ImageReference;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -52,9 +53,9 @@ public final class ImageCommands {
     private ImageCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("ecr.putImage", 2, PutImage.class, ImageCommands::put)
-                .command("ecr.deleteImages", 2, DeleteImages.class, ImageCommands::delete)
-                .command("ecr.expireImage", 2, ExpireImage.class, ImageCommands::expire)
+        schema.command("ecr.putImage", FeatureLevel.V2, PutImage.class, ImageCommands::put)
+                .command("ecr.deleteImages", FeatureLevel.V2, DeleteImages.class, ImageCommands::delete)
+                .command("ecr.expireImage", FeatureLevel.V2, ExpireImage.class, ImageCommands::expire)
                 .reply("ecr.imagesDeleted", ImagesDeleted.class);
     }
 

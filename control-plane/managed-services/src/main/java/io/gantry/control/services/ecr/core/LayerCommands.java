@@ -9,6 +9,7 @@ import io.gantry.common.check.Check;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -50,11 +51,11 @@ public final class LayerCommands {
     private LayerCommands() {}
 
     static void declare(Schema.Builder schema) {
-        schema.command("ecr.startUpload", 2, StartUpload.class, LayerCommands::start)
-                .command("ecr.appendPart", 2, AppendPart.class, LayerCommands::append)
-                .command("ecr.completeUpload", 2, CompleteUpload.class, LayerCommands::complete)
-                .command("ecr.cancelUpload", 2, CancelUpload.class, LayerCommands::cancel)
-                .command("ecr.mountLayer", 2, MountLayer.class, LayerCommands::mount)
+        schema.command("ecr.startUpload", FeatureLevel.V2, StartUpload.class, LayerCommands::start)
+                .command("ecr.appendPart", FeatureLevel.V2, AppendPart.class, LayerCommands::append)
+                .command("ecr.completeUpload", FeatureLevel.V2, CompleteUpload.class, LayerCommands::complete)
+                .command("ecr.cancelUpload", FeatureLevel.V2, CancelUpload.class, LayerCommands::cancel)
+                .command("ecr.mountLayer", FeatureLevel.V2, MountLayer.class, LayerCommands::mount)
                 .deadline(Expiry.EXPIRE_LAYER_UPLOAD, LayerCommands::expireUpload)
                 .deadline(Expiry.REMOVE_UNUSED_LAYER, LayerCommands::removeIfUnused);
     }

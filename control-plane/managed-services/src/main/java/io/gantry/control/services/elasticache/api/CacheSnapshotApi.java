@@ -59,7 +59,6 @@ final class CacheSnapshotApi {
         int days = settings.snapshotRetentionLimit();
         INVALID.unless(days >= 0 && days <= MAX_RETENTION_DAYS, "SnapshotRetentionLimit must be from 0 to 35.");
         if (days > 0) {
-            context.requireLevel(CacheState.LEVEL, INVALID);
             INVALID.unless(
                     settings.snapshotWindow() == null || ServerSnapshots.isWindow(settings.snapshotWindow()),
                     "SnapshotWindow must have the form hh24:mi-hh24:mi.");
@@ -92,7 +91,6 @@ final class CacheSnapshotApi {
 
     private static Resource<CacheSnapshot> manual(
             RequestContext context, RowKind<Cache> kind, Resource<Cache> source, String name) {
-        context.requireLevel(CacheState.LEVEL, INVALID);
         kind.invalidState()
                 .unless(
                         CacheState.hasData(CacheState.server(context.state(), source))

@@ -188,12 +188,10 @@ record ReplicaApi(NodeTls tls) {
         COMBINATION.unless(!automatic || numbers.size() > 1, "AutomaticFailoverEnabled needs at least one replica.");
         COMBINATION.unless(!multiAz || automatic, "MultiAZEnabled needs AutomaticFailoverEnabled.");
         if (numbers.size() > 1) {
-            context.requireLevel(CacheState.LEVEL, INVALID);
             COMBINATION.unless(
                     !cache.settings().transitEncryptionEnabled() || tls.authority() != null,
                     "Replicas with TransitEncryptionEnabled need the installation's certificate authority. Turn on TLS for the installation.");
-        } else if (cache.nodes() == null
-                && (row.version() != 0 || context.state().level() < CacheState.LEVEL)) {
+        } else if (cache.nodes() == null && row.version() != 0) {
             return row;
         }
         boolean wasSeparate = cache.nodes() != null && cache.nodes().separate();

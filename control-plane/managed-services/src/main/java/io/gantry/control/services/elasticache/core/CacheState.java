@@ -32,9 +32,6 @@ public final class CacheState implements ServerOwner {
     public static final String SNAPSHOT_TYPE = "elasticache:snapshot";
     public static final String NODE_ID = "0001";
 
-    /** The feature level of replicas and snapshots. */
-    public static final int LEVEL = 4;
-
     public static final ResourceType<Cache> CACHES = ResourceType.of(
                     "elasticache.caches", Cache.class, "The cache", EngineState.DUPLICATE)
             .quota(80, "QuotaExceeded")

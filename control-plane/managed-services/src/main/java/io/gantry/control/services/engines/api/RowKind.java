@@ -128,7 +128,6 @@ public final class RowKind<M> {
 
     /** Stores a new resource with the request's tags, after the commands that the function adds. */
     public Resource<M> create(RequestContext context, SdkPojo request, Function<List<Command>, Resource<M>> row) {
-        context.requireLevel(EngineState.LEVEL, INVALID);
         return withOwnErrors(() -> context.resources(rows).putWith(commands -> {
             requireAbsent(context, nameIn(request));
             return row.apply(commands).plusTags(RequestMembers.tags(request));

@@ -61,8 +61,7 @@ public enum Engine {
                 .toList();
     }
 
-    /** The versions that nodes of feature level 3 know. */
-    List<String> declaredVersions() {
+    private List<String> declaredVersions() {
         return List.of(versions.split(" "));
     }
 

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 
 /** Declares the rows that RDS and ElastiCache share. Their APIs replace the error codes with their own. */
 public final class EngineState {
-    public static final int LEVEL = 3;
     public static final String DUPLICATE = "AlreadyExists";
 
     /** A DB or cache subnet group. */

@@ -18,9 +18,6 @@ public final class Runtimes {
     private static final Pattern RETIRED =
             Pattern.compile("nodejs(\\d\\..*|1[024]\\.x)|java8|python(2\\.7|3\\.[67])|ruby2\\..*|dotnetcore.*");
 
-    /** The level at which nodes know this model. A model with further runtimes needs a further level for those. */
-    private static final int MODEL_LEVEL = 4;
-
     private static final Map<String, Engine.Version> BY_NAME = derive();
 
     private Runtimes() {}
@@ -45,10 +42,5 @@ public final class Runtimes {
     /** The image of a runtime such as {@code nodejs22.x}; null if there is none. */
     public static Engine.@Nullable Version find(@Nullable String name) {
         return name == null ? null : BY_NAME.get(name);
-    }
-
-    /** The feature level from which all nodes can start a function of a runtime. */
-    public static int level(Engine.Version runtime) {
-        return runtime.engine().declaredVersions().contains(runtime.major()) ? EngineState.LEVEL : MODEL_LEVEL;
     }
 }

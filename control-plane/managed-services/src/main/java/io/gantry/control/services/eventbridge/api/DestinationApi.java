@@ -45,13 +45,11 @@ final class DestinationApi {
         service.write(CreateApiDestinationRequest.class, DestinationApi::create)
                 .creates(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
-                .formerlyHashed()
                 .sensitive("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.write(UpdateApiDestinationRequest.class, DestinationApi::update)
                 .on(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
-                .formerlyHashed()
                 .sensitive("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete)

@@ -54,7 +54,6 @@ record TargetApi(TargetValidator validator) {
                 .condition("events:TargetArn", put -> RequestMembers.texts(put, "Targets.Arn"))
                 .passesRoles("events.amazonaws.com")
                 .alsoNeeds((_, request) -> invokedFunctions(request))
-                .formerlyHashed()
                 .sensitive(Target.class, "Input")
                 .sensitive(InputTransformer.class, "InputTemplate")
                 .sensitive(HttpParameters.class, "HeaderParameters", "PathParameterValues", "QueryStringParameters")

@@ -3,6 +3,7 @@ package io.gantry.control.services.eventbridge.core;
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.DueIndex;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
@@ -67,8 +68,8 @@ public final class InvocationQueue {
     static void declare(Schema.Builder schema) {
         schema.tables(ROWS, USAGE, CURSOR)
                 .reply("events.enqueued", Enqueued.class)
-                .command("events.enqueue", 2, Enqueue.class, InvocationQueue::enqueue)
-                .command("events.endAttempt", 2, EndAttempt.class, InvocationQueue::endAttempt);
+                .command("events.enqueue", FeatureLevel.V2, Enqueue.class, InvocationQueue::enqueue)
+                .command("events.endAttempt", FeatureLevel.V2, EndAttempt.class, InvocationQueue::endAttempt);
     }
 
     public static boolean isEmpty(View view) {

@@ -18,28 +18,23 @@ public record TargetEncryption(FieldCipher cipher) {
 
     public RuleTarget encrypt(RuleTarget row) {
         Target target = row.target();
-        return withSecrets(NONE, target).equals(NONE) || !cipher.isEnabled()
+        return withSecrets(NONE, target).equals(NONE)
                 ? row
                 : new RuleTarget(
                         withSecrets(target, NONE), row.configuredBy(), cipher.encrypt(secretsOf(target), target.arn()));
     }
 
     public Invocation encrypt(Invocation invocation) {
-        if (!cipher.isEnabled()) {
-            return invocation;
-        }
         String content = secretsOf(invocation.target()) + '\n' + invocation.input();
         return invocation.withContent(
                 withSecrets(invocation.target(), NONE), "", cipher.encrypt(content, invocation.id()));
     }
 
     public DestinationRow encrypt(ApiDestination destination, @Nullable String description) {
-        return cipher.isEnabled()
-                ? new DestinationRow(
-                        destination.toBuilder().invocationEndpoint(null).build(),
-                        description,
-                        cipher.encrypt(destination.invocationEndpoint(), destination.apiDestinationArn()))
-                : new DestinationRow(destination, description, null);
+        return new DestinationRow(
+                destination.toBuilder().invocationEndpoint(null).build(),
+                description,
+                cipher.encrypt(destination.invocationEndpoint(), destination.apiDestinationArn()));
     }
 
     public ApiDestination decrypt(DestinationRow row) {

@@ -12,7 +12,6 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.ecs.core.state.WorkerFaults;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.fis.core.ActionType;
 import io.gantry.control.services.fis.core.FisState;
@@ -107,7 +106,6 @@ public final class TemplateApi {
     }
 
     private static SdkPojo create(RequestContext context, CreateExperimentTemplateRequest request) {
-        context.requireLevel(WorkerFaults.LEVEL, ErrorType.VALIDATION);
         String id = newId(context, "EXT");
         ExperimentTemplate defaults = ExperimentTemplate.builder()
                 .id(id)

@@ -18,7 +18,6 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.lambda.core.FunctionName;
 import io.gantry.control.services.lambda.core.FunctionRevision;
 import io.gantry.control.services.lambda.core.FunctionRow;
@@ -100,7 +99,6 @@ public record FunctionApi(CodeUploads uploads) {
     }
 
     private SdkPojo create(RequestContext context, CreateFunctionRequest request) {
-        context.requireLevel(EngineState.LEVEL, INVALID);
         String name = Objects.requireNonNullElse(FUNCTION.nameIn(context.scope(), request.functionName()), "");
         INVALID.unless(
                 name.matches("[\\w-]{1,64}"),

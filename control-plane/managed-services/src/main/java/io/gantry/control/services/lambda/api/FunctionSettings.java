@@ -123,7 +123,6 @@ final class FunctionSettings {
             throw INVALID.apply(
                     "The runtime " + config.runtimeAsString() + " is not supported. Use a current one, or an image.");
         }
-        context.requireLevel(Runtimes.level(runtime), INVALID);
     }
 
     private static Map<String, String> validated(Map<String, String> variables) {

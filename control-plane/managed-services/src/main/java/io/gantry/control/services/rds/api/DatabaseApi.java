@@ -17,7 +17,6 @@ import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerView;
-import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.Backups;
 import io.gantry.control.services.rds.core.ClusterMembers;
 import io.gantry.control.services.rds.core.Database;
@@ -128,7 +127,6 @@ record DatabaseApi(
         COMBINATION.unless(
                 members.all().size() == 1,
                 "Gantry runs an Aurora cluster with at most two instances, a writer and a reader.");
-        context.requireLevel(ArchiveState.LEVEL, RowKind.INVALID);
         COMBINATION.unless(
                 DatabaseServers.canServeReads(DatabaseServers.of(context.state(), cluster)),
                 "The cluster's instance was started by an earlier release of Gantry. Reboot it first.");

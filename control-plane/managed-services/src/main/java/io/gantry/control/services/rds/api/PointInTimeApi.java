@@ -11,7 +11,6 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.engines.api.RowKind;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.RowIds;
-import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.Backups;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.DbSnapshot;
@@ -63,7 +62,6 @@ record PointInTimeApi(DatabaseApi targets, RowKind<Database> sources) {
     }
 
     SdkPojo restore(RequestContext context, SdkPojo request) {
-        context.requireLevel(ArchiveState.LEVEL, RowKind.INVALID);
         return targets.restore(context, request, () -> {
             Resource<Database> source = source(context.scope(), request);
             RestoreWindows.Restore restore = plan(context.state(), request, source);

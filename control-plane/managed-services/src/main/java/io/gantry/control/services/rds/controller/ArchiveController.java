@@ -97,11 +97,11 @@ public final class ArchiveController implements RegionLoop.Step {
                 return Duration.ZERO;
             });
         }
-        if (database.archives(state) && Backups.areTaken(server, database)) {
+        if (database.archives() && Backups.areTaken(server, database)) {
             // A busy server must not write all that it can keep between two rounds.
             return Optional.of(() -> archiver.archive(row, server, script) > 2 ? EAGER : STEADY);
         }
-        return database.archives(state) || state.get(ArchiveState.ARCHIVES, database.serverId()) == null
+        return database.archives() || state.get(ArchiveState.ARCHIVES, database.serverId()) == null
                 ? Optional.empty()
                 : Optional.of(() -> {
                     archiver.stop(database.serverId(), script);

@@ -3,6 +3,7 @@ package io.gantry.control.services.rds.core;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows and commands that locate archived WAL. */
 public final class ArchiveState {
-
-    public static final int LEVEL = 4;
 
     public static final Table<String, Archive> ARCHIVES = Table.of("rds.archives", Archive.class, Archive::server);
 
@@ -60,14 +59,14 @@ public final class ArchiveState {
 
     static void declare(Schema.Builder schema) {
         schema.tables(ARCHIVES, CHUNKS)
-                .command("rds.appendWal", LEVEL, Append.class, ArchiveState::append)
-                .command("rds.adoptWal", LEVEL, Adopt.class, ArchiveState::adopt)
-                .command("rds.reportArchive", LEVEL, Report.class, ArchiveState::report)
-                .command("rds.pruneArchive", LEVEL, Prune.class, ArchiveState::prune)
-                .command("rds.deleteArchive", LEVEL, Delete.class, ArchiveState::delete)
+                .command("rds.appendWal", FeatureLevel.V4, Append.class, ArchiveState::append)
+                .command("rds.adoptWal", FeatureLevel.V4, Adopt.class, ArchiveState::adopt)
+                .command("rds.reportArchive", FeatureLevel.V4, Report.class, ArchiveState::report)
+                .command("rds.pruneArchive", FeatureLevel.V4, Prune.class, ArchiveState::prune)
+                .command("rds.deleteArchive", FeatureLevel.V4, Delete.class, ArchiveState::delete)
                 .command(
                         "rds.distrustArchive",
-                        LEVEL,
+                        FeatureLevel.V4,
                         Distrust.class,
                         (tx, command) -> setUnverified(tx, command.server(), true))
                 .onLostHistory(view -> view.get(ARCHIVES)

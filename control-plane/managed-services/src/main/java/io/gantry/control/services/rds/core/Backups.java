@@ -99,9 +99,8 @@ public final class Backups {
                 days,
                 nowMillis));
         // One that precedes the archive would be followed by another at once.
-        boolean awaitsArchive = source.model().archives(state)
-                && span == null
-                && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
+        boolean awaitsArchive =
+                source.model().archives() && span == null && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
         var current = automated.stream()
                 .filter(row -> span == null
                         || row.createdAtMillis() >= span.beganMillis()

@@ -85,10 +85,8 @@ public record Database(
     }
 
     /** Whether its WAL is to be archived. */
-    public boolean archives(View view) {
-        return engine().program() == Engine.POSTGRES
-                && settings.backupRetentionPeriod() > 0
-                && view.level() >= ArchiveState.LEVEL;
+    public boolean archives() {
+        return engine().program() == Engine.POSTGRES && settings.backupRetentionPeriod() > 0;
     }
 
     /** Null unless its server has yet to reach a point in time. */

@@ -79,7 +79,6 @@ public record ScheduleApi(TargetValidator validator) {
     private static void withTarget(Operation<?> operation) {
         operation
                 .passesRoles("scheduler.amazonaws.com")
-                .formerlyHashed()
                 .sensitive(Target.class, "Input")
                 .idempotentBy("ClientToken")
                 .rejects(

@@ -7,7 +7,7 @@ import io.gantry.control.services.scheduler.core.ScheduleRow;
 public record ScheduleEncryption(FieldCipher cipher) {
     public ScheduleRow encrypt(ScheduleRow row) {
         String input = row.spec().target().input();
-        return input == null || !cipher.isEnabled()
+        return input == null
                 ? row
                 : row.withInput(null, cipher.encrypt(input, row.spec().arn()));
     }

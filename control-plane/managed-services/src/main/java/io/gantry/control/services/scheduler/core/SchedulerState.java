@@ -4,6 +4,7 @@ import io.gantry.control.kernel.resource.DueIndex;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -45,7 +46,8 @@ public final class SchedulerState {
     public static void declare(Schema.Builder schema) {
         GROUPS.declare(schema);
         SCHEDULES.declare(schema);
-        schema.command("scheduler.deleteGroup", 2, DeleteScheduleGroup.class, SchedulerState::deleteGroup);
+        schema.command(
+                "scheduler.deleteGroup", FeatureLevel.V2, DeleteScheduleGroup.class, SchedulerState::deleteGroup);
     }
 
     private static Reply deleteGroup(Tx tx, DeleteScheduleGroup command) {

@@ -85,7 +85,6 @@ public record MoveTaskApi(Queues queues) {
     }
 
     private SdkPojo start(RequestContext context, StartMessageMoveTaskRequest request) {
-        context.requireLevel(SqsState.LEVEL, INVALID);
         Resource<QueueRow> source = queue(context, "SourceArn", request.sourceArn());
         INVALID.unless(
                 SqsState.sourcesOf(context.state(), source.id()).findAny().isPresent(),

@@ -12,7 +12,6 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.sqs.access.QueueAccess;
 import io.gantry.control.services.sqs.access.Queues;
 import io.gantry.control.services.sqs.core.Depth;
@@ -133,7 +132,6 @@ public record QueueApi(Queues queues) {
     }
 
     private static SdkPojo create(RequestContext context, CreateQueueRequest request) {
-        context.requireLevel(EngineState.LEVEL, INVALID);
         String name = request.queueName();
         Map<String, String> given = request.attributesAsStrings();
         boolean fifo = Boolean.parseBoolean(given.get("FifoQueue"));

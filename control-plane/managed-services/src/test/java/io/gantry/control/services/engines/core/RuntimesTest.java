@@ -10,23 +10,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RuntimesTest {
     @ParameterizedTest
     @CsvSource({
-        "nodejs24.x, nodejs:24, 3",
-        "nodejs26.x, nodejs:26, 4",
-        "python3.8, python:3.8, 3",
-        "python3.15, python:3.15, 4",
-        "java11, java:11, 3",
-        "java8.al2, java:8.al2, 3",
-        "java11.al2023, java:11.al2023, 4",
-        "ruby4.0, ruby:4.0, 4",
-        "dotnet10, dotnet:10, 3",
-        "provided.al2, provided:al2, 3",
-        "provided.al2023, provided:al2023, 3"
+        "nodejs24.x, nodejs:24",
+        "nodejs26.x, nodejs:26",
+        "python3.8, python:3.8",
+        "python3.15, python:3.15",
+        "java11, java:11",
+        "java8.al2, java:8.al2",
+        "java11.al2023, java:11.al2023",
+        "ruby4.0, ruby:4.0",
+        "dotnet10, dotnet:10",
+        "provided.al2, provided:al2",
+        "provided.al2023, provided:al2023"
     })
-    void aRuntimeHasItsImage(String runtime, String image, int level) {
+    void aRuntimeHasItsImage(String runtime, String image) {
         Engine.Version version = Runtimes.find(runtime);
         assertThat(version.officialImage()).isEqualTo("public.ecr.aws/lambda/" + image);
         assertThat(Engine.Version.parse(image)).isEqualTo(version);
-        assertThat(Runtimes.level(version)).isEqualTo(level);
     }
 
     @ParameterizedTest
@@ -47,20 +46,9 @@ final class RuntimesTest {
         assertThat(Runtimes.find(runtime)).isNull();
     }
 
-    /** The runtimes of a later SDK must not get the level of these, whose nodes do not know them. */
+    /** A runtime that a later SDK adds must wait for a new feature level, because older nodes cannot start it. */
     @Test
-    void level4HasAFixedSetOfRuntimes() {
-        assertThat(Runtimes.all()
-                        .filter(each -> Runtimes.level(each) == 4)
-                        .map(each -> each.engine().id() + ':' + each.major()))
-                .containsExactlyInAnyOrder(
-                        "nodejs:26",
-                        "python:3.15",
-                        "java:8.al2023",
-                        "java:11.al2023",
-                        "java:17.al2023",
-                        "ruby:4.0",
-                        "dotnet:6");
-        assertThat(Runtimes.all().filter(each -> Runtimes.level(each) == 3)).hasSize(24);
+    void thereIsNoRuntimeThatThePreviousReleaseLacks() {
+        assertThat(Runtimes.all()).hasSize(31);
     }
 }

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
@@ -13,7 +12,6 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.time.Duration;
 import java.util.List;
@@ -185,20 +183,6 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         assertThat(servers(bridged, true)).containsExactly("172.31.100.4:80");
         assertThat(seenBy(bridged, true).clients()).extracting(Client::foreign).containsExactly(true);
         assertThat(servers(onOlderWorker, false)).containsExactly("172.31.100.4:80");
-    }
-
-    @Test
-    void theModeWaitsForFeatureLevel3() {
-        var older = new ApiFixture(fixture.time, ClusterState.EMPTY);
-        older.submit(new Command.RaiseLevel(2));
-        older.submit(new Command.FoundRealm(fixture.log.state().realm()));
-        older.ecs.createCluster(r -> r.serviceConnectDefaults(d -> d.namespace("shop")));
-        older.ecs.registerTaskDefinition(r -> r.family("bridged").containerDefinitions(container("main")));
-        assertThatThrownBy(() -> older.ecs.createService(r -> r.serviceName("b")
-                        .taskDefinition("bridged")
-                        .desiredCount(1)
-                        .serviceConnectConfiguration(c -> c.enabled(true))))
-                .hasMessageContaining("feature level 3");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -64,11 +65,11 @@ public final class ResticState {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(REPOSITORIES, FILES)
-                .command("restic.create", 2, CreateRepository.class, ResticState::create)
-                .command("restic.initialize", 2, InitializeRepository.class, ResticState::initialize)
-                .command("restic.delete", 2, DeleteRepository.class, ResticState::delete)
-                .command("restic.putFile", 2, PutFile.class, ResticState::put)
-                .command("restic.deleteFile", 2, DeleteFile.class, ResticState::deleteFile);
+                .command("restic.create", FeatureLevel.V2, CreateRepository.class, ResticState::create)
+                .command("restic.initialize", FeatureLevel.V2, InitializeRepository.class, ResticState::initialize)
+                .command("restic.delete", FeatureLevel.V2, DeleteRepository.class, ResticState::delete)
+                .command("restic.putFile", FeatureLevel.V2, PutFile.class, ResticState::put)
+                .command("restic.deleteFile", FeatureLevel.V2, DeleteFile.class, ResticState::deleteFile);
     }
 
     /** The id of the encrypted value with a repository's token and password. */

@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft.codec;
 
+import io.gantry.control.kernel.state.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,14 +14,8 @@ import java.util.Properties;
  */
 public record Release(String name, int level) {
 
-    /**
-     * The level of this program. Raised, with the next release, whenever commands, members with a meaning of their own,
-     * tables or rules are added: the installation uses them once all its nodes know the level.
-     */
-    public static final int LEVEL = 5;
-
     /** This very program. */
-    public static final Release OWN = new Release(read(), LEVEL);
+    public static final Release OWN = new Release(read(), FeatureLevel.LATEST.number());
 
     private static String read() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {

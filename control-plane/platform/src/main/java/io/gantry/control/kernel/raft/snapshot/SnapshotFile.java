@@ -6,6 +6,7 @@ import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.Records;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.codec.UndecodableException;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.State;
@@ -44,7 +45,7 @@ import tools.jackson.core.JsonGenerator;
 public final class SnapshotFile {
 
     /** Follows the feature level, so that older nodes read snapshots until the level is raised. */
-    static final int FORMAT = Release.LEVEL;
+    static final int FORMAT = FeatureLevel.LATEST.number();
 
     private static final long HEAD = 0x47414e5452592d53L;
     private static final long TAIL = 0x532d5952544e4147L;

@@ -34,7 +34,7 @@ final class ImpairmentReporter {
 
     void report(State root, AccountRegion region, WorkerId id, MachineHealth health) {
         Worker worker = ClusterState.of(root.in(region)).workers().get(id);
-        if (root.level() < Impairment.LEVEL || worker == null || worker.status() == Worker.Status.INACTIVE) {
+        if (worker == null || worker.status() == Worker.Status.INACTIVE) {
             return;
         }
         SetImpairment change = health.parts().stream()

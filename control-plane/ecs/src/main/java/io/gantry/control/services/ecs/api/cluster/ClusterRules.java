@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.api.cluster;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import java.util.List;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ClusterConfiguration;
 import software.amazon.awssdk.services.ecs.model.ClusterSetting;
@@ -12,8 +11,6 @@ import software.amazon.awssdk.services.ecs.model.ExecuteCommandConfiguration;
 final class ClusterRules {
     static final String INSIGHTS = "containerInsights";
     private static final List<String> INSIGHTS_VALUES = List.of("enabled", "enhanced", "disabled");
-
-    private static final int EXEC_LOGGING_LEVEL = 3;
 
     private ClusterRules() {}
 
@@ -42,8 +39,8 @@ final class ClusterRules {
         return ClusterSetting.builder().name(INSIGHTS).value(value).build();
     }
 
-    /** Validates the configuration of a cluster at a feature level. */
-    static @Nullable ClusterConfiguration configuration(@Nullable ClusterConfiguration given, IntSupplier level) {
+    /** Validates the configuration of a cluster. */
+    static @Nullable ClusterConfiguration configuration(@Nullable ClusterConfiguration given) {
         if (given == null) {
             return null;
         }
@@ -58,10 +55,6 @@ final class ClusterRules {
         if ("OVERRIDE".equals(execute.loggingAsString())) {
             if (execute.logConfiguration() == null) {
                 throw ApiErrors.invalid(path + "logging is OVERRIDE, which needs a logConfiguration.");
-            }
-
-            if (level.getAsInt() < EXEC_LOGGING_LEVEL) {
-                throw ApiErrors.invalid("Sessions can be logged once all nodes have been upgraded.");
             }
         }
         return given;

@@ -53,8 +53,7 @@ public final class Clusters {
                 .clusterName(name)
                 .settings(settings(names, request))
                 .serviceConnectDefaults(Namespaces.defaults(log, request.serviceConnectDefaults()))
-                .configuration(ClusterRules.configuration(
-                        request.configuration(), () -> log.fresh().level()))
+                .configuration(ClusterRules.configuration(request.configuration()))
                 .capacityProviders(CapacityProviders.checked(request.capacityProviders()))
                 .defaultCapacityProviderStrategy(
                         CapacityStrategyRules.checked(request.defaultCapacityProviderStrategy()))
@@ -82,8 +81,7 @@ public final class Clusters {
 
         var change = software.amazon.awssdk.services.ecs.model.Cluster.builder()
                 .serviceConnectDefaults(Namespaces.defaults(log, request.serviceConnectDefaults()))
-                .configuration(ClusterRules.configuration(
-                        request.configuration(), () -> log.fresh().level()));
+                .configuration(ClusterRules.configuration(request.configuration()));
         if (!request.settings().isEmpty()) {
             change.settings(ClusterRules.settings(request.settings()));
         }

@@ -87,13 +87,6 @@ public final class Namespaces {
             return null;
         }
         ClusterState state = log.fresh();
-        if (state.level() < 2) {
-            if (reference.isEmpty()) {
-                return null;
-            }
-            throw ApiErrors.invalid(
-                    "'serviceConnectDefaults' needs feature level 2. Upgrade all control-plane nodes first.");
-        }
         if (reference.startsWith("arn:")) {
             existing(state, reference);
         } else if (!reference.isEmpty()) {

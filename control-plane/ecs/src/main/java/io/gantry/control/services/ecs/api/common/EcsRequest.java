@@ -104,7 +104,6 @@ public final class EcsRequest {
 
     private Reply submit(Command command, Command submitted) {
         ServiceKey service = RecordLauncher.subjectOf(command);
-        // Below feature level 2 there are no users or roles, so no launching principal is recorded.
         if (service != null
                 && (launchedBy != null || log.state().get(ServiceLauncher.TABLE).get(service) != null)) {
             return withinQuotas(log.commitUnconditionally(new RecordLauncher(service, launchedBy, submitted)));

@@ -105,9 +105,6 @@ public final class LaunchVolumeRules {
     }
 
     private static void validate(ClusterState state, TaskManagedEBSVolumeConfiguration given) {
-        if (state.level() < 2) {
-            throw ApiErrors.invalid("Volumes can be used once all control-plane nodes have been upgraded.");
-        }
         Roles.check(given.roleArn(), ApiErrors::invalid);
         if ("ntfs".equals(given.filesystemTypeAsString())) {
             throw Members.unsupported(

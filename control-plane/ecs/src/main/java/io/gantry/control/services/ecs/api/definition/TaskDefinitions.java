@@ -35,7 +35,6 @@ import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionFamiliesReque
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionFamiliesResponse;
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionsRequest;
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionsResponse;
-import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionResponse;
 import software.amazon.awssdk.services.ecs.model.SortOrder;
@@ -63,9 +62,6 @@ public final class TaskDefinitions {
 
     public RegisterTaskDefinitionResponse register(RegisterTaskDefinitionRequest request) {
         var checked = TaskDefinitionRules.check(request);
-        if (request.networkMode() == NetworkMode.AWSVPC && log.fresh().level() < 2) {
-            throw ApiErrors.client("networkMode=awsvpc is available once all control-plane nodes are upgraded.");
-        }
         var definition = checked.definition().toBuilder()
                 .registeredBy(EcsArns.of(log.state()).root())
                 .build();

@@ -22,13 +22,9 @@ final class CodeDeployRules {
     }
 
     /** Validates the configuration of a service; one with another controller passes. */
-    static void validate(Service spec, int level) {
+    static void validate(Service spec) {
         if (!isCodeDeploy(spec.deploymentController())) {
             return;
-        }
-        if (level < 2) {
-            throw ApiErrors.invalid(
-                    "The CODE_DEPLOY deployment controller needs feature level 2. Upgrade all control-plane nodes first.");
         }
         if (spec.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             throw unsupported("the DAEMON scheduling strategy");

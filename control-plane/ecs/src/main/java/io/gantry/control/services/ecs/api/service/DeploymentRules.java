@@ -1,8 +1,6 @@
 package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
-import io.gantry.control.services.ecs.core.rollout.Breaker;
-import io.gantry.control.services.ecs.core.rollout.Stages;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
@@ -72,20 +70,6 @@ final class DeploymentRules {
     private static boolean blocksDeployments(DeploymentConfiguration configuration) {
         return Objects.equals(configuration.maximumPercent(), 100)
                 && Objects.equals(configuration.minimumHealthyPercent(), 100);
-    }
-
-    /** Rejects what nodes of feature level 1 would ignore. */
-    static void checkLevel(@Nullable DeploymentConfiguration configuration, int level) {
-        if (level < 2 && hasAlarms(configuration)) {
-            throw ApiErrors.invalid(PATH + "alarms cannot be enabled until all nodes are upgraded to feature level 2.");
-        }
-        if (level < 2
-                && Stages.isStaged(configuration)
-                && Breaker.of(configuration, 0).on()) {
-            throw ApiErrors.invalid(
-                    PATH
-                            + "deploymentCircuitBreaker can be used with the deployment strategy ROLLING only until all nodes are upgraded to feature level 2.");
-        }
     }
 
     private static void check(DeploymentConfiguration result) {

@@ -39,7 +39,7 @@ final class LoadBalancerRules {
         this.network = network;
     }
 
-    /** The stored form: null for none, as at feature level 1. */
+    /** The stored form: null for none. */
     static @Nullable List<LoadBalancer> stored(List<LoadBalancer> given) {
         return given.isEmpty() ? null : given;
     }
@@ -61,9 +61,6 @@ final class LoadBalancerRules {
     }
 
     private void validate(List<LoadBalancer> balancers, Set<String> supported) {
-        if (!balancers.isEmpty() && state.level() < 2) {
-            throw ApiErrors.invalid("'loadBalancers' needs feature level 2. Upgrade all control-plane nodes first.");
-        }
         if (balancers.size() > MAX_LOAD_BALANCERS) {
             throw ApiErrors.invalid("load balancers can have at most 5 items.");
         }

@@ -19,7 +19,7 @@ final class RegistryRules {
 
     private RegistryRules() {}
 
-    /** The stored form: null for none, as at feature level 1. */
+    /** The stored form: null for none. */
     static @Nullable List<ServiceRegistry> stored(List<ServiceRegistry> given) {
         return given.isEmpty() ? null : given;
     }

@@ -133,7 +133,7 @@ final class ServiceConnectRules {
     }
 
     /** Validates a spec's configuration against the task definition that it is to run with. */
-    static void validate(Service spec, TaskDefinition definition, int level) {
+    static void validate(Service spec, TaskDefinition definition) {
         ServiceConnectSpec connect = ServiceConnectSpec.enabled(spec);
         if (connect == null) {
             return;
@@ -141,10 +141,6 @@ final class ServiceConnectRules {
         boolean bridge = BridgeTasks.isBridge(definition);
         if (!bridge && definition.networkMode() != NetworkMode.AWSVPC) {
             throw ApiErrors.invalid("Service Connect supports only the network modes awsvpc and bridge.");
-        }
-        if (bridge && level < BridgeTasks.LEVEL) {
-            throw ApiErrors.invalid(
-                    "Service Connect cannot be used in network mode bridge until all nodes are upgraded to feature level 3.");
         }
         List<ServiceConnectService> services = connect.configuration().services();
         services.forEach(service -> validate(service, definition));

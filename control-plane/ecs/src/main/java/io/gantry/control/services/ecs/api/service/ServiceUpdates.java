@@ -65,7 +65,6 @@ public final class ServiceUpdates {
         spec = ServiceConnectRules.configured(state, cluster, spec, request.serviceConnectConfiguration());
         spec = LaunchVolumeRules.ofService(
                 state, spec, request.hasVolumeConfigurations() ? request.volumeConfigurations() : null, row);
-        DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         boolean deploys = service.external()
                 || !wanted.equals(running)
                 || Revisions.differ(service.spec(), spec)
@@ -73,7 +72,7 @@ public final class ServiceUpdates {
         // A service whose target group is gone can still be scaled in.
         if (row != null && (deploys || request.deploymentConfiguration() != null)) {
             LoadBalancerRules.validate(state, spec, row.definition());
-            ServiceConnectRules.validate(spec, row.definition(), state.level());
+            ServiceConnectRules.validate(spec, row.definition());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         return new ServiceCommand.UpdateService(
@@ -118,7 +117,7 @@ public final class ServiceUpdates {
                         .key());
         CodeDeployRules.validate(service.spec(), request, definition);
         var update = withTaskSets(service, service.spec(), request);
-        CodeDeployRules.validate(update.spec(), state.level());
+        CodeDeployRules.validate(update.spec());
         return update;
     }
 

@@ -93,13 +93,12 @@ public final class Services {
             String role = IamState.roleArn(names.realm().account(), request.role());
             spec = spec.toBuilder().roleArn(role).build();
         }
-        CodeDeployRules.validate(spec, state.level());
+        CodeDeployRules.validate(spec);
         if (row != null) {
             LoadBalancerRules.validate(state, spec, row.definition());
-            ServiceConnectRules.validate(spec, row.definition(), state.level());
+            ServiceConnectRules.validate(spec, row.definition());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
-        DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         log.accept(new ServiceCommand.CreateService(
                 key,
                 RebalancingRules.begin(more.apply(spec), request.availabilityZoneRebalancing()),

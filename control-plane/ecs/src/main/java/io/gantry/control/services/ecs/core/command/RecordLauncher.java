@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.command;
 
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
@@ -30,8 +31,7 @@ public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Co
     /** Answers with the reply of the command. */
     public static Reply apply(Tx tx, RecordLauncher wrapper) {
         Reply reply = tx.apply(wrapper.command());
-        // CodeDeploy's reply, which nodes of feature level 2 do not count as a success.
-        boolean deployed = reply instanceof ResourceCommands.Stored && tx.level() >= 3;
+        boolean deployed = reply instanceof ResourceCommands.Stored && tx.has(Feature.CODE_DEPLOY_LAUNCHER);
         if (deployed || reply instanceof Reply.Done || reply instanceof EcsReply.TaskSetMade) {
             if (wrapper.launchedBy() == null) {
                 tx.remove(ServiceLauncher.TABLE, wrapper.service());

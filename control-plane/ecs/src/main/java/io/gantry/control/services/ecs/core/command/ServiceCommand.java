@@ -116,9 +116,7 @@ public sealed interface ServiceCommand extends EcsCommand {
     }
 
     /** The room on another worker for the replacement of a task whose volume moves there. */
-    record Reservation(TaskId task, WorkerId worker, Footprint footprint) {
-        public static final int LEVEL = 4;
-    }
+    record Reservation(TaskId task, WorkerId worker, Footprint footprint) {}
 
     /**
      * Ends a service deployment. Answered by {@link Reply.Done} or {@link Reply.Refused}.

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands about workers' keys. Each is applied in the worker's account and region. */
 public sealed interface WorkerKeyCommand extends Command {
-    /** The feature level that has these commands. */
-    int LEVEL = 2;
 
     /**
      * Creates a worker's key. The cluster need not exist yet.

@@ -20,7 +20,6 @@ import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 
 /** The rules for Service Connect tasks in network mode bridge. */
 public final class BridgeTasks {
-    public static final int LEVEL = 3;
 
     private BridgeTasks() {}
 

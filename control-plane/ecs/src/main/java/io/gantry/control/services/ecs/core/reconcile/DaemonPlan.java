@@ -96,7 +96,7 @@ final class DaemonPlan {
         String eventMessage = refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
                 ? RolloutBlockers.unreported(state, serviceTasks)
                 : placementMessage(closest);
-        boolean isNew = eventMessage != null && !service.hasRecentEvent(eventMessage, state.nowMillis(), state.level());
+        boolean isNew = eventMessage != null && !service.hasRecentEvent(eventMessage, state.nowMillis());
         // Apply recomputes the desired count for each plan, even an empty one.
         boolean miscounted = wanted.size() != service.desiredCount();
         if (starts.isEmpty()

@@ -131,7 +131,7 @@ public final class Reconciler {
         SplitPlan plan = SplitPlan.of(state, demand(state, earlier, definition, count), split(earlier, own), random);
         String eventMessage = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
         if (plan.places().isEmpty()
-                && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis(), state.level()))) {
+                && (eventMessage == null || service.hasRecentEvent(eventMessage, state.nowMillis()))) {
             return null;
         }
         return new CommitPlan(
@@ -167,8 +167,7 @@ public final class Reconciler {
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
         String eventMessage =
                 chosen.obstacle() != null ? chosen.obstacle() : eventMessage(plan, stops, preemption.coveredTasks());
-        boolean isRecent =
-                eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis(), state.level());
+        boolean isRecent = eventMessage != null && service.hasRecentEvent(eventMessage, state.nowMillis());
         if (starts.isEmpty()
                 && stops.isEmpty()
                 && preemption.evictions().isEmpty()

@@ -41,9 +41,7 @@ public final class RolloutBlockers {
     static @Nullable String unreported(ClusterState state, ServiceTasks serviceTasks) {
         return new RolloutBlockers(state, serviceTasks)
                 .list(ServiceTasks.UNCHECKED_HEALTHY_MILLIS, SLOW_MILLIS).stream()
-                        .filter(sentence -> !serviceTasks
-                                .service()
-                                .hasRecentEvent(sentence, serviceTasks.nowMillis(), state.level()))
+                        .filter(sentence -> !serviceTasks.service().hasRecentEvent(sentence, serviceTasks.nowMillis()))
                         .findFirst()
                         .orElse(null);
     }

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -164,9 +165,13 @@ public record ServiceTasks(
         return current.size() + leaving.size();
     }
 
+    public boolean has(Feature feature) {
+        return feature.isIn(level);
+    }
+
     /** Whether the maximum allows no extra task, so that one starts only when another has stopped. */
     public boolean isExclusive() {
-        return level >= 2 && service.maximum() <= service.desiredCount();
+        return has(Feature.EXCLUSIVE_REPLACEMENT) && service.maximum() <= service.desiredCount();
     }
 
     /** How many more tasks the maximum allows. */
@@ -181,8 +186,7 @@ public record ServiceTasks(
 
     /** Whether a task counts towards the healthy minimum. */
     public boolean healthy(Task task) {
-        // Nodes of feature level 1 count every leaving task that has not failed a check.
-        return (level < 2 && !stays(task)) ? runs(task) : TaskHealth.isHealthy(task, nowMillis);
+        return has(Feature.LEAVING_TASK_HEALTH) || stays(task) ? TaskHealth.isHealthy(task, nowMillis) : runs(task);
     }
 
     /** Healthy tasks of one deployment. */
@@ -224,7 +228,9 @@ public record ServiceTasks(
      */
     public int minimumHealthy() {
         // Above the desired count, the last old tasks could never stop.
-        int share = level < 2 ? service.minimumHealthy() : Math.min(service.minimumHealthy(), service.desiredCount());
+        int share = has(Feature.CAPPED_HEALTHY_MINIMUM)
+                ? Math.min(service.minimumHealthy(), service.desiredCount())
+                : service.minimumHealthy();
         Integer most = maxParallel();
         return most == null ? share : Math.max(share, service.desiredCount() - most);
     }

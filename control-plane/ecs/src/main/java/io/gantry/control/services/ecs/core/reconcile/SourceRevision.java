@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.rollout.Revisions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -18,7 +19,7 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
     /** Picks the earlier revision with the most healthy tasks; null if none is to be maintained. */
     public static @Nullable SourceRevision of(ServiceTasks tasks) {
         Service service = tasks.service();
-        if (tasks.level() < 2
+        if (!tasks.has(Feature.SOURCE_REVISION)
                 || service.byLanes()
                 || service.deployments().size() < 2
                 || service.primary().rollout() == Rollout.COMPLETED) {

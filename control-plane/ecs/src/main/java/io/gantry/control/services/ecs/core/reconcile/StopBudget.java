@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -27,7 +28,9 @@ public final class StopBudget {
     /** A revision that a deployment by stages removes keeps the healthy tasks that the service needs. */
     static int spareAcrossLanes(ClusterState state, ServiceTasks lane) {
         Service service = lane.service();
-        boolean removed = lane.level() >= 2 && service.course().staged() && service.desiredCount() == 0;
+        boolean removed = lane.has(Feature.HEALTHY_MINIMUM_ACROSS_REVISIONS)
+                && service.course().staged()
+                && service.desiredCount() == 0;
         Service whole = removed && lane.alive() > 0 ? state.services().get(service.key()) : null;
         if (whole == null) {
             return Integer.MAX_VALUE;

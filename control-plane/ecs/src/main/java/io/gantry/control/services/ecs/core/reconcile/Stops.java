@@ -52,7 +52,7 @@ record Stops(
         if (search == null) {
             return new Stops(chosen, null, null);
         }
-        boolean reserves = tasks.service().keepsVolumes() && state.level() >= Reservation.LEVEL;
+        boolean reserves = tasks.service().keepsVolumes();
         return new Stops(chosen, reserves ? search.place() : null, search.obstacle());
     }
 }

@@ -6,7 +6,6 @@ import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.autoscaling.core.MachineStatus;
 import io.gantry.control.services.autoscaling.core.MachineStatus.Health;
@@ -102,9 +101,7 @@ public record GroupWorkers(
     private boolean lacksCluster(Machine machine) {
         String name = machine.spec().cluster();
         var cluster = state.clusters().get(name);
-        return state.state().level() >= AutoScalingState.LEVEL
-                && !name.equals("default")
-                && (cluster == null || !cluster.active());
+        return !name.equals("default") && (cluster == null || !cluster.active());
     }
 
     private MachineStatus status(@Nullable Worker worker) {

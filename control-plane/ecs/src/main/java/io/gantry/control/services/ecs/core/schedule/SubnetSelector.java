@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
-import io.gantry.control.kernel.state.FairShare;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.AddressPools;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -100,7 +100,7 @@ public final class SubnetSelector {
         if (request == null
                 || !request.publicIp()
                 || accounts.size() < 2
-                || view.level() < FairShare.LEVEL
+                || !view.has(Feature.PUBLIC_ADDRESS_SHARES)
                 || !FargatePool.isShared(worker)) {
             return Long.MAX_VALUE;
         }

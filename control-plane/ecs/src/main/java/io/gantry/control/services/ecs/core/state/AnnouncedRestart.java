@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.state;
 
 import static io.gantry.common.acs.WorkerRestart.ATTRIBUTE;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import java.util.List;
 import java.util.TreeMap;
@@ -9,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A worker's restart, which lasts from its announcement until the new process connects. */
 public final class AnnouncedRestart {
-    private static final int LEVEL = 3;
     private static final long MAX_MILLIS = 5 * 60_000;
 
     /** Precedes the time in the attribute's value once the new process has registered. */
@@ -18,7 +18,7 @@ public final class AnnouncedRestart {
     private AnnouncedRestart() {}
 
     public static boolean isInProgress(View view, Worker worker) {
-        return view.level() >= LEVEL && worker.attributes().containsKey(ATTRIBUTE);
+        return view.has(Feature.ANNOUNCED_RESTARTS) && worker.attributes().containsKey(ATTRIBUTE);
     }
 
     /** Dates an announcement, and keeps the attribute when the new process registers without it. */

@@ -6,6 +6,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.table.SortedTable;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Present;
@@ -39,6 +40,10 @@ public record ClusterState(State state) {
 
     public int level() {
         return state.level();
+    }
+
+    public boolean has(Feature feature) {
+        return state.has(feature);
     }
 
     /** Null until the installation has been founded. */

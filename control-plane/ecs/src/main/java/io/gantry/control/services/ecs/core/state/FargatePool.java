@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
@@ -31,7 +32,6 @@ public final class FargatePool {
     /** The cluster of proxies. No cluster of a user has a colon in its name. */
     public static final String PROXY_CLUSTER = "fargate:pool";
 
-    private static final int LEVEL = 2;
     private static final String CONTAINERS = "containers";
 
     private FargatePool() {}
@@ -43,7 +43,7 @@ public final class FargatePool {
     /** Whether a worker or proxy runs the Fargate tasks of any cluster in its state. */
     public static boolean contains(View view, Worker worker) {
         String kind = worker.attributes().get(ATTRIBUTE);
-        return view.level() >= LEVEL
+        return view.has(Feature.FARGATE_POOL)
                 && !worker.attributes().containsKey(Machine.GROUP_ATTRIBUTE)
                 && (CONTAINERS.equals(kind) || "processes".equals(kind));
     }
@@ -63,7 +63,7 @@ public final class FargatePool {
     public static String unavailable(ClusterState state) {
         String unavailable = "Capacity is unavailable at this time. ";
         // The reason of an expired job is stored, so all nodes must give the same.
-        if (state.level() < Service.CAUSES_LEVEL) {
+        if (!state.has(Feature.FARGATE_UNAVAILABLE_REASON)) {
             return unavailable + "Please try again later or in a different availability zone.";
         }
         InstallationIdentity realm = state.realm();

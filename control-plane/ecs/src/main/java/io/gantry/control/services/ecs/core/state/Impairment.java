@@ -5,7 +5,4 @@ package io.gantry.control.services.ecs.core.state;
  *
  * @param reason in the agent's words, such as "its container engine does not answer"
  */
-public record Impairment(String reason, long sinceMillis) {
-    /** The feature level from which broken workers are recorded. */
-    public static final int LEVEL = 3;
-}
+public record Impairment(String reason, long sinceMillis) {}

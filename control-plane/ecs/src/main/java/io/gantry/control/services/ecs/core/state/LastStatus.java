@@ -16,9 +16,6 @@ public enum LastStatus {
     DEPROVISIONING,
     STOPPED;
 
-    /** The feature level from which tasks store the status that they have reached. */
-    public static final int MONOTONIC_LEVEL = 3;
-
     public static LastStatus of(Task task) {
         LastStatus derived = derive(task);
         LastStatus reached = task.progress().reached();

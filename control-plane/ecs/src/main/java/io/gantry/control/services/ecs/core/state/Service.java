@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentController;
 import software.amazon.awssdk.services.ecs.model.DeploymentControllerType;
@@ -91,9 +92,6 @@ public record Service(
 
     /** As many as ECS keeps. */
     public static final int MAX_EVENTS = 100;
-
-    /** The feature level from which each shortfall of tasks has an event with its cause. */
-    public static final int CAUSES_LEVEL = 4;
 
     public static final String STEADY = "has reached a steady state.";
 
@@ -340,16 +338,23 @@ public record Service(
     }
 
     /**
-     * Whether a recent event has the same message, so that it need not be written again. From {@link #CAUSES_LEVEL} on,
-     * only events after the last steady state count, so that a cause which returns is reported again.
+     * Whether a recent event has the same message, so that it need not be written again. Only events after the last
+     * steady state count, so that a cause which returns is reported again.
      */
-    public boolean hasRecentEvent(String sentence, long nowMillis, int level) {
-        String message = message(sentence);
+    public boolean hasRecentEvent(String sentence, long nowMillis) {
         String steady = message(STEADY);
-        return events().stream()
-                .takeWhile(event -> level < CAUSES_LEVEL || !event.message().equals(steady))
-                .anyMatch(event ->
-                        event.message().equals(message) && event.createdAtMillis() + EVENT_REPEAT_MILLIS > nowMillis);
+        return isRecent(events().stream().takeWhile(event -> !event.message().equals(steady)), sentence, nowMillis);
+    }
+
+    /** The same, but events before a steady state count too. */
+    public boolean hasRecentNotice(String sentence, long nowMillis) {
+        return isRecent(events().stream(), sentence, nowMillis);
+    }
+
+    private boolean isRecent(Stream<Event> events, String sentence, long nowMillis) {
+        String message = message(sentence);
+        return events.anyMatch(
+                event -> event.message().equals(message) && event.createdAtMillis() + EVENT_REPEAT_MILLIS > nowMillis);
     }
 
     public Service withEvent(Event event) {

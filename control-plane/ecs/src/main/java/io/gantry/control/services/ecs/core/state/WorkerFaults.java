@@ -4,6 +4,7 @@ import io.gantry.common.fault.FaultSpec;
 import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Stores the faults that workers are to inject, in the account and region of their experiment. */
 @NullMarked
 public final class WorkerFaults {
-    public static final int LEVEL = 4;
 
     /**
      * One fault on one worker.
@@ -72,10 +72,10 @@ public final class WorkerFaults {
 
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE)
-                .command("ecs.orderFaults", LEVEL, OrderFaults.class, WorkerFaults::order)
-                .command("ecs.cancelFaults", LEVEL, CancelFaults.class, WorkerFaults::cancel)
-                .command("ecs.deleteFaults", LEVEL, DeleteFaults.class, WorkerFaults::delete)
-                .command("ecs.reportFaults", LEVEL, ReportFaults.class, WorkerFaults::report);
+                .command("ecs.orderFaults", FeatureLevel.V4, OrderFaults.class, WorkerFaults::order)
+                .command("ecs.cancelFaults", FeatureLevel.V4, CancelFaults.class, WorkerFaults::cancel)
+                .command("ecs.deleteFaults", FeatureLevel.V4, DeleteFaults.class, WorkerFaults::delete)
+                .command("ecs.reportFaults", FeatureLevel.V4, ReportFaults.class, WorkerFaults::report);
     }
 
     public static List<Row> withPrefix(View view, String prefix) {

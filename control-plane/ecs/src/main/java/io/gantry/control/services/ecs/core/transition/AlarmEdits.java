@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
@@ -34,7 +35,7 @@ final class AlarmEdits {
 
     static void begin(Tx tx, ServiceDeployment row) {
         DeploymentAlarms alarms = row.configuration().alarms();
-        if (alarms != null && Boolean.TRUE.equals(alarms.enable()) && tx.level() >= 2) {
+        if (alarms != null && Boolean.TRUE.equals(alarms.enable()) && tx.has(Feature.DEPLOYMENT_ALARMS)) {
             List<String> names = alarms.alarmNames();
             boolean monitoring = Alarms.inAlarm(tx, names).isEmpty();
             long bake = Math.clamp(

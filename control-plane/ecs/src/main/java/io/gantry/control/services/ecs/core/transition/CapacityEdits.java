@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
@@ -200,7 +201,8 @@ final class CapacityEdits {
         return refusal(
                 edit.cluster(cluster).spec().capacityProviders(),
                 strategy.stream()
-                        .filter(item -> edit.tx.level() < 3 || !Capacity.isFargate(item.capacityProvider()))
+                        .filter(item -> !edit.tx.has(Feature.FARGATE_STRATEGY_WITHOUT_ASSOCIATION)
+                                || !Capacity.isFargate(item.capacityProvider()))
                         .toList());
     }
 
@@ -219,7 +221,7 @@ final class CapacityEdits {
     boolean isUsable(String cluster, Provision provision) {
         String provider = provision.provider();
         return provider == null
-                || (edit.tx.level() >= 4 && Capacity.isFargate(provider))
+                || (edit.tx.has(Feature.FARGATE_PLACEMENT_WITHOUT_ASSOCIATION) && Capacity.isFargate(provider))
                 || edit.cluster(cluster).spec().capacityProviders().contains(provider);
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
@@ -31,10 +32,10 @@ public final class EcsState {
         EcsTables.declare(schema);
         schema.tables(ServiceConnectMember.TABLE);
         schema.tables(ServiceLauncher.TABLE)
-                .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply)
-                .command("ecs.putExpressIngress", 2, PutExpressIngress.class, ExpressIngressEdits::put);
-        schema.command("ecs.confirmLease", 3, ConfirmLease.class, FencingEdits::confirm);
-        schema.command("ecs.resumeStarts", ResumeStarts.LEVEL, ResumeStarts.class, TaskFailures::resume);
+                .command("ecs.recordLauncher", FeatureLevel.V2, RecordLauncher.class, RecordLauncher::apply)
+                .command("ecs.putExpressIngress", FeatureLevel.V2, PutExpressIngress.class, ExpressIngressEdits::put);
+        schema.command("ecs.confirmLease", FeatureLevel.V3, ConfirmLease.class, FencingEdits::confirm);
+        schema.command("ecs.resumeStarts", FeatureLevel.V3, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);
         WorkerFaults.declare(schema);
         AlarmEdits.declare(schema);
@@ -133,7 +134,7 @@ public final class EcsState {
     }
 
     private static void add(Schema.Builder schema, String name, Class<? extends EcsCommand> type) {
-        schema.command(name, 1, type, EcsState::apply);
+        schema.command(name, FeatureLevel.V1, type, EcsState::apply);
     }
 
     /** The sessions in a backup belonged to the nodes of another installation. */

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.table.SortedTable;
-import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Table;
@@ -44,7 +44,7 @@ final class FencingEdits {
         if (planned == null) {
             return null;
         }
-        if (edit.tx.level() < Policy.SELECTIVE_FENCING_LEVEL) {
+        if (!edit.tx.has(Feature.SELECTIVE_FENCING)) {
             return launch.footprint().volume() == null ? planned : new DisconnectPolicy(planned.afterMillis(), false);
         }
         // The policy or the cluster's tags may have changed since the plan was made.
@@ -57,7 +57,7 @@ final class FencingEdits {
 
     /** Updates the tasks whose fencing a command may have changed. */
     static void onCommit(Tx tx) {
-        if (tx.level() < Policy.SELECTIVE_FENCING_LEVEL) {
+        if (!tx.has(Feature.FENCING_UPDATES)) {
             return;
         }
         boolean all = tx.level() != tx.before().level()

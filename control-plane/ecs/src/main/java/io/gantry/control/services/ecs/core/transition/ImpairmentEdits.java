@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.ecs.core.command.SetImpairment;
@@ -27,7 +28,7 @@ final class ImpairmentEdits {
     static void declare(Schema.Builder schema) {
         schema.command(
                 "ecs.setImpairment",
-                Impairment.LEVEL,
+                FeatureLevel.V3,
                 SetImpairment.class,
                 (tx, set) -> new ImpairmentEdits(Transaction.of(tx)).set(set));
     }

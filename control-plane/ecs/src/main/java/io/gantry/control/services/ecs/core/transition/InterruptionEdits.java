@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.InterruptWorker;
@@ -41,7 +42,7 @@ final class InterruptionEdits {
 
     void schedule(WorkerId id, long atMillis) {
         edit.tx.schedule(atMillis, EcsDeadline.INTERRUPT_WORKER, id.toString());
-        if (edit.tx.level() >= 2 && atMillis > edit.nowMillis) {
+        if (edit.tx.has(Feature.DRAIN_BEFORE_INTERRUPTION) && atMillis > edit.nowMillis) {
             edit.tx.schedule(
                     Math.max(edit.nowMillis, atMillis - DRAIN_MILLIS), EcsDeadline.INTERRUPT_WORKER, id.toString());
         }

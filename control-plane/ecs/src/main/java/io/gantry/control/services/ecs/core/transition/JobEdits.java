@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -148,7 +148,7 @@ final class JobEdits {
     /** Only what can be run elsewhere is given up with a worker that is lost. */
     private @Nullable DisconnectPolicy loss(Job job) {
         long after = DisconnectPolicy.afterMillis(edit.before, job.cluster());
-        boolean fenced = edit.tx.level() < Policy.SELECTIVE_FENCING_LEVEL
+        boolean fenced = !edit.tx.has(Feature.SELECTIVE_JOB_FENCING)
                 || Fencing.appliesToJob(job.ask().tags(), edit.clusterRows().get(job.cluster()));
         return job.terms().retries() == 0 || after == DisconnectPolicy.NEVER
                 ? null

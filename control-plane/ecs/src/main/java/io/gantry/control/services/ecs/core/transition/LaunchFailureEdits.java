@@ -1,12 +1,12 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.FailedStarts;
-import io.gantry.control.services.ecs.core.state.Impairment;
 import io.gantry.control.services.ecs.core.state.LaunchFailures;
 import io.gantry.control.services.ecs.core.state.LaunchFailures.OnWorker;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -48,7 +48,7 @@ final class LaunchFailureEdits {
 
     /** A task has reached another status. The verdict applies if it never reached RUNNING. */
     Verdict moved(Task task) {
-        if (edit.before.level() < Impairment.LEVEL) {
+        if (!edit.before.has(Feature.LAUNCH_FAILURES)) {
             return Verdict.COUNTED;
         }
         Worker worker = edit.worker(task.worker());

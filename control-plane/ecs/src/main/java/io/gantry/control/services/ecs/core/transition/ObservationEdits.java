@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.ImageFallback;
 import io.gantry.common.model.TaskId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ReconcileWorker;
@@ -87,7 +88,7 @@ final class ObservationEdits {
     private @Nullable ImageFallback imageFallback(Container known, Observation seen) {
         for (ContainerSeen each : seen.containers()) {
             ImageFallback fallback = ImageFallback.ofAttribute(each.reason());
-            if (fallback != null && each.name().equals(known.name()) && edit.tx.level() >= 3) {
+            if (fallback != null && each.name().equals(known.name()) && edit.tx.has(Feature.IMAGE_FALLBACKS)) {
                 return fallback;
             }
         }

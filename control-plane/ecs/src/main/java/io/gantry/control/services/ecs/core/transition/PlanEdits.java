@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -143,7 +144,7 @@ final class PlanEdits {
     /** Reconciles again when the tasks of a plan would be reported as slow to start or stop. */
     private void reconcileWhenSlow(CommitPlan plan, ServiceTasks serviceTasks) {
         boolean acts = !plan.starts().isEmpty() || !plan.stops().isEmpty();
-        if (serviceTasks.level() >= 2 && acts && RolloutBlockers.isRollingOut(serviceTasks)) {
+        if (serviceTasks.has(Feature.SLOW_TASK_REPORTS) && acts && RolloutBlockers.isRollingOut(serviceTasks)) {
             edit.services().reconcileLater(plan.service(), RolloutBlockers.SLOW_MILLIS);
         }
     }

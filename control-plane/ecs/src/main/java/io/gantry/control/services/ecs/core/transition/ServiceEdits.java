@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
@@ -209,7 +210,9 @@ final class ServiceEdits {
      * its tasks are replaced from it; otherwise it wants none.
      */
     private Service superseded(Service service, Service known) {
-        if (edit.before.level() < 2 || service.deployments().size() < 2 || known.external()) {
+        if (!edit.before.has(Feature.ABANDON_FAILED_DEPLOYMENT)
+                || service.deployments().size() < 2
+                || known.external()) {
             return service;
         }
         Deployment last = known.primary();
@@ -350,7 +353,8 @@ final class ServiceEdits {
         } else if (isIdle(updated)) {
             updated = updated.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
-            if (edit.tx.level() >= 2 && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
+            if (edit.tx.has(Feature.EXPRESS_CLEANUP)
+                    && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
                 ExpressIngressEdits.delete(edit.tx, key);
                 ExpressScaling.TARGETS.delete(edit.tx, key.toString());
             }

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
@@ -68,7 +69,7 @@ final class ServiceEventWriter {
 
     /** Unlike a cause, it is not repeated after a steady state. */
     private void writeNotice(ServiceKey key, String sentence) {
-        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis, Service.CAUSES_LEVEL - 1)) {
+        if (!edit.service(key).hasRecentNotice(sentence, edit.nowMillis)) {
             write(key, sentence);
         }
     }
@@ -107,7 +108,7 @@ final class ServiceEventWriter {
     }
 
     void notStarted(ServiceKey key, Task task) {
-        if (edit.before.level() >= Service.CAUSES_LEVEL && !StopCause.EXITED.equals(task.stopCode())) {
+        if (edit.before.has(Feature.START_FAILURE_EVENTS) && !StopCause.EXITED.equals(task.stopCode())) {
             String cause = task.containers().stream()
                     .flatMap(container -> Stream.ofNullable(container.reason()))
                     .filter(reason -> !reason.isBlank())
@@ -180,7 +181,11 @@ final class ServiceEventWriter {
     }
 
     private void writeUnlessRecent(ServiceKey key, String sentence, @Nullable EventDetail detail) {
-        if (!edit.service(key).hasRecentEvent(sentence, edit.nowMillis, edit.before.level())) {
+        Service service = edit.service(key);
+        boolean recent = edit.before.has(Feature.REPEATED_CAUSE_EVENTS)
+                ? service.hasRecentEvent(sentence, edit.nowMillis)
+                : service.hasRecentNotice(sentence, edit.nowMillis);
+        if (!recent) {
             write(key, sentence, detail);
         }
     }

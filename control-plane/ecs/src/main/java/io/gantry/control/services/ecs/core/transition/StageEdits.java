@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.rollout.RevisionReadiness;
 import io.gantry.control.services.ecs.core.rollout.Stages;
@@ -40,7 +41,7 @@ final class StageEdits {
             return null;
         }
         List<Deployment> others = service.deployments().stream().skip(1).toList();
-        long blue = edit.before.level() >= 2
+        long blue = edit.before.has(Feature.SERVING_REVISION_AS_BLUE)
                 ? serving(service, others)
                 : others.stream()
                         .map(Deployment::number)
@@ -62,7 +63,7 @@ final class StageEdits {
         ServiceDeployment row = edit.serviceDeploymentRows()
                 .get(ServiceDeployment.Key.of(new ServiceRevision.Key(service.key(), latest)));
         Staging staging = row == null ? null : row.staging();
-        Deployment serving = staging == null || edit.before.level() < 4
+        Deployment serving = staging == null || !edit.before.has(Feature.TRAFFIC_REVISION_AS_BLUE)
                 ? null
                 : service.deployment(staging.production() >= 50 ? latest : staging.blue());
         return serving != null && edit.services().serviceTasks(service).healthyOf(serving) > 0
@@ -128,7 +129,7 @@ final class StageEdits {
 
     private Service announceHooks(Service service, Staging staging) {
         Service announced = service;
-        if (edit.before.level() >= 2) {
+        if (edit.before.has(Feature.HOOK_EVENTS)) {
             for (String sentence : Stages.awaitedHooks(staging)) {
                 announced = events.with(announced, sentence);
             }
@@ -197,7 +198,7 @@ final class StageEdits {
     private boolean isNeeded(Service service, long number) {
         Deployment deployment = service.deployment(number);
         ServiceTasks tasks = edit.services().serviceTasks(service);
-        return tasks.level() >= 2
+        return tasks.has(Feature.STAGES_KEEP_NEEDED_TASKS)
                 && deployment != null
                 && tasks.healthyOf(deployment) == deployment.tasks().alive()
                 && tasks.healthy() <= tasks.minimumHealthy();

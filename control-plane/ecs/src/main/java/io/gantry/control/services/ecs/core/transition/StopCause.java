@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Container;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -52,7 +53,9 @@ record StopCause(String code, String reason) {
         if (AcsTask.LEASE_EXPIRED.equals(reportedReason)) {
             return new StopCause(LossEdits.CODE, AcsTask.LEASE_EXPIRED);
         }
-        if (level >= 3 && reportedReason != null && reportedReason.startsWith(AcsTask.STORAGE_ERROR)) {
+        if (Feature.STORAGE_STOP_REASON.isIn(level)
+                && reportedReason != null
+                && reportedReason.startsWith(AcsTask.STORAGE_ERROR)) {
             return new StopCause(EXITED, reportedReason);
         }
         if (before.times().startedAt() != 0 || status == Status.RUNNING) {

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.HostAddress;
@@ -82,7 +83,7 @@ final class TargetEdits {
 
     /** Registers, drains or removes a task's targets, and returns the task with their state. */
     Task reconcile(Task task) {
-        if (task.service() == null || edit.tx.level() < 2) {
+        if (task.service() == null || !edit.tx.has(Feature.TARGET_REGISTRATION)) {
             return task;
         }
         if (!task.alive() || task.lost() || TaskHealth.hasExited(task)) {

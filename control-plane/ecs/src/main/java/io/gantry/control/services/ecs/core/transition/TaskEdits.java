@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -308,7 +308,7 @@ final class TaskEdits {
         boolean stops = before.alive() && !after.alive();
         Task next = stops ? edit.protections().ended(after) : after;
         next = new RegistryEdits(edit).reconcile(before, edit.targets().reconcile(next));
-        if (edit.tx.level() >= LastStatus.MONOTONIC_LEVEL) {
+        if (edit.tx.has(Feature.MONOTONIC_TASK_STATUS)) {
             next = LastStatus.advance(before, next);
         }
         store(before, next.counted(), edit.worker(after.worker()));
@@ -380,7 +380,7 @@ final class TaskEdits {
 
     /** Asks for a task to stop; one that was asked before stays as it is. */
     void stop(Task task, String code, String reason) {
-        if (task.lost() && edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL) {
+        if (task.lost() && edit.tx.has(Feature.STOP_LOST_TASKS)) {
             // Its worker may never return to report the stop.
             giveUp(task, code, reason);
         } else if (task.wanted() && task.alive()) {
@@ -426,7 +426,7 @@ final class TaskEdits {
     /** A task that is not fenced runs on until its worker returns, however long that takes. */
     private boolean mayStillUseItsAddress(Task task) {
         Worker worker = edit.workerRows().get(task.worker());
-        return edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL
+        return edit.tx.has(Feature.LOST_TASK_ADDRESSES)
                 && worker != null
                 && !worker.connected()
                 && worker.status() != Worker.Status.INACTIVE

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.command.ResumeStarts;
@@ -42,7 +43,7 @@ final class TaskFailures {
     }
 
     private boolean countsCrashes() {
-        return edit.before.level() >= 2;
+        return edit.before.has(Feature.CRASH_COUNTING);
     }
 
     /** A task that exits before it is healthy counts as failed. */
@@ -50,7 +51,7 @@ final class TaskFailures {
         if (countsCrashes() && !TaskHealth.isHealthy(before, edit.nowMillis)) {
             unhealthy(service, after);
             events.crashed(service.key(), after);
-        } else if (edit.before.level() >= Service.CAUSES_LEVEL && isDeploying(service, after)) {
+        } else if (edit.before.has(Feature.DEPLOYMENT_EXIT_EVENTS) && isDeploying(service, after)) {
             events.exitedDuringDeployment(service.key(), after);
         }
     }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -163,7 +164,8 @@ final class TrafficEdits {
                 String green = groups.get(i);
                 String blue = other(balancer, green);
                 // A first revision leaves the rules as their stack wrote them, where they serve it.
-                boolean first = edit.tx.level() >= 3 && (staging == null || staging.blue() == 0);
+                boolean first =
+                        edit.tx.has(Feature.FIRST_REVISION_KEEPS_RULES) && (staging == null || staging.blue() == 0);
                 if (!first || !forwardsOnlyTo(advanced.productionListenerRule(), green)) {
                     weigh(advanced.productionListenerRule(), green, blue, production, errors);
                 }

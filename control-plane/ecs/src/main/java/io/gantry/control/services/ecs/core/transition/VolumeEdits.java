@@ -5,6 +5,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
@@ -12,7 +13,6 @@ import io.gantry.control.services.ebs.core.Attachments;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
-import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
@@ -38,7 +38,6 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Attaches and releases the EBS volumes of tasks. */
 final class VolumeEdits {
-    private static final int TASK_ZONE_LEVEL = 3;
 
     private final Transaction edit;
 
@@ -79,7 +78,7 @@ final class VolumeEdits {
 
     /** The zone that the task shows. That of a worker in the pool may be of another region. */
     private String zone(Worker worker, @Nullable InterfaceAttachment network) {
-        if (network != null && edit.tx.level() >= TASK_ZONE_LEVEL) {
+        if (network != null && edit.tx.has(Feature.VOLUME_IN_TASK_ZONE)) {
             return network.zone();
         }
         String region = Check.present(edit.tx.realm(), "realm").region();
@@ -117,7 +116,7 @@ final class VolumeEdits {
 
     /** Writes a service event when the worker of a volume in Ceph reports a problem, or its end. */
     static void onCommit(Tx tx) {
-        if (tx.level() < VolumeStorage.LEVEL) {
+        if (!tx.has(Feature.CEPH_VOLUME_EVENTS)) {
             return;
         }
         var before = tx.before().get(EbsState.VOLUMES.table());

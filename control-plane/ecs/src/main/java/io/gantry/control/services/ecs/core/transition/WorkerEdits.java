@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.acs.WorkerDeregistration;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -13,6 +13,7 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand.DeregisterWor
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.RegisterWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.SetWorkerStatus;
+import io.gantry.control.services.ecs.core.migration.HostAccessMigration;
 import io.gantry.control.services.ecs.core.state.AnnouncedRestart;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes to container instances. */
 final class WorkerEdits {
-    static final int SINGLE_USE_TOKEN_LEVEL = 3;
-    private static final int UNIQUE_TUNNEL_KEY_LEVEL = 3;
     private static final String NOT_REGISTERED =
             "The container instance is not registered with the cluster. Remove the agent's state to register it as a new one.";
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
@@ -48,7 +47,7 @@ final class WorkerEdits {
         if (edit.activeCluster(register.cluster()) == null) {
             return Transaction.noCluster();
         }
-        if (edit.tx.level() >= UNIQUE_TUNNEL_KEY_LEVEL && claimsKeyOfAnother(register)) {
+        if (edit.tx.has(Feature.UNIQUE_TUNNEL_KEYS) && claimsKeyOfAnother(register)) {
             return Transaction.refused(Cause.INVALID_PARAMETER, TunnelKeyClaims.TAKEN_MESSAGE);
         }
         HostAccessMigration.run(edit.tx, register.attributes());
@@ -90,7 +89,7 @@ final class WorkerEdits {
         if (twin != null && twin.status() != Worker.Status.INACTIVE) {
             return new EcsReply.WorkerRegistered(twin.id());
         }
-        if (twin != null && edit.tx.level() >= SINGLE_USE_TOKEN_LEVEL) {
+        if (twin != null && edit.tx.has(Feature.SINGLE_USE_REGISTRATION_TOKENS)) {
             // A delayed duplicate would create an instance to which no agent connects.
             return Transaction.refused(Cause.WORKER_INACTIVE, NOT_REGISTERED);
         }
@@ -222,8 +221,7 @@ final class WorkerEdits {
         for (Task task : edit.before.aliveOn(worker).toList()) {
             tasks.giveUp(edit.task(task.id()), "UserInitiated", "Container instance deregistration forced by user");
         }
-        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL
-                && edit.worker(worker).lost()) {
+        if (edit.tx.has(Feature.FORCED_ADDRESS_RELEASE) && edit.worker(worker).lost()) {
             // The operator says that the machine will not return, so its addresses are free.
             edit.before.tasksOn(worker).forEach(task -> tasks.fenced(edit.task(task.id())));
         }
@@ -245,7 +243,7 @@ final class WorkerEdits {
             return;
         }
         long remaining = worker.lostAtMillis() + LOST_KEPT_MILLIS - edit.nowMillis;
-        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL && worker.lost() && remaining > 0) {
+        if (edit.tx.has(Feature.LOST_WORKER_RETENTION) && worker.lost() && remaining > 0) {
             edit.due(remaining, EcsDeadline.FORGET_WORKER, id);
         } else {
             edit.tx.remove(EcsTables.WORKERS, id);

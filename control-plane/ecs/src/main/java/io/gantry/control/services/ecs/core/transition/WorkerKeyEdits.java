@@ -3,6 +3,8 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.core.WorkerKey;
+import io.gantry.control.kernel.state.FeatureLevel;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Schema;
@@ -20,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, binds and revokes workers' keys. */
 final class WorkerKeyEdits {
-    /** Revoked keys of machines are deleted from this feature level on. */
-    private static final int PRUNE_LEVEL = 3;
 
     private static final Duration MACHINE_KEY_RETENTION = Duration.ofDays(30);
     private static final Pattern MACHINE_ID = Pattern.compile("i-[0-9a-f]{17}");
@@ -29,11 +29,10 @@ final class WorkerKeyEdits {
     private WorkerKeyEdits() {}
 
     static void declare(Schema.Builder schema) {
-        int level = WorkerKeyCommand.LEVEL;
         schema.tables(WorkerKey.TABLE)
-                .command("workerkey+", level, WorkerKeyCommand.Create.class, WorkerKeyEdits::create)
-                .command("workerkey=", level, WorkerKeyCommand.Register.class, WorkerKeyEdits::register)
-                .command("workerkey-", level, WorkerKeyCommand.Revoke.class, WorkerKeyEdits::revoke);
+                .command("workerkey+", FeatureLevel.V2, WorkerKeyCommand.Create.class, WorkerKeyEdits::create)
+                .command("workerkey=", FeatureLevel.V2, WorkerKeyCommand.Register.class, WorkerKeyEdits::register)
+                .command("workerkey-", FeatureLevel.V2, WorkerKeyCommand.Revoke.class, WorkerKeyEdits::revoke);
     }
 
     private static Reply create(Tx tx, WorkerKeyCommand.Create create) {
@@ -86,7 +85,7 @@ final class WorkerKeyEdits {
         // A worker that has lost its data directory, or the first reply, gets its instance back.
         Worker bound = registered(tx, key.instance());
         // The prefix keeps a token from selecting another's instance; the hash bounds its size.
-        String token = tx.level() >= WorkerEdits.SINGLE_USE_TOKEN_LEVEL && asked.clientToken() != null
+        String token = tx.has(Feature.WORKER_KEY_TOKENS) && asked.clientToken() != null
                 ? register.keyId() + '/' + asked.clientToken().hashCode()
                 : null;
         Reply reply = Transaction.of(tx)
@@ -116,7 +115,7 @@ final class WorkerKeyEdits {
             return Reply.DONE;
         }
         tx.put(WorkerKey.TABLE, key.revokedAt(tx.nowMillis()));
-        if (tx.level() >= PRUNE_LEVEL) {
+        if (tx.has(Feature.MACHINE_KEY_PRUNING)) {
             pruneMachineKeys(tx);
         }
         Worker worker = registered(tx, key.instance());

@@ -8,6 +8,7 @@ import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -99,9 +100,6 @@ public final class VolumeSelector {
         SPACE
     }
 
-    /** From this feature level on, users' tasks get no hidden volume or snapshot. */
-    private static final int HIDING_LEVEL = 4;
-
     private final View view;
     private final TaskVolume wanted;
     private final List<Choice> kept = new ArrayList<>();
@@ -183,7 +181,7 @@ public final class VolumeSelector {
     private <M> @Nullable Resource<M> usable(@Nullable Resource<M> row) {
         ServiceKey service = wanted.service();
         boolean managed = service != null && service.cluster().equals(ManagedTasks.CLUSTER);
-        return row == null || managed || Managed.isVisible(row) || view.level() < HIDING_LEVEL ? row : null;
+        return row == null || managed || Managed.isVisible(row) || !view.has(Feature.HIDDEN_VOLUMES) ? row : null;
     }
 
     private void offerNew() {

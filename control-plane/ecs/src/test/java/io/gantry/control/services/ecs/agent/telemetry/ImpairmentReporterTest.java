@@ -4,24 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.TcsMessage.InstanceStatus;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ImpairmentReporterTest {
     private final ClusterFixture cluster = new ClusterFixture();
     private final ImpairmentReporter reporter = new ImpairmentReporter(cluster.log);
     private final WorkerId id = cluster.worker();
-
-    @BeforeEach
-    void level() {
-        var _ = cluster.log.submit(new Command.RaiseLevel(3));
-        cluster.time.advance(Duration.ofSeconds(1));
-    }
 
     /** Without a reason, as Amazon's agent does. */
     private void report(String type, String status) {

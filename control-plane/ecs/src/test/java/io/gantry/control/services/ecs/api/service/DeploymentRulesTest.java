@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
@@ -19,15 +18,5 @@ class DeploymentRulesTest {
         assertThat(DeploymentRules.merged(stored, null)).isEqualTo(stored);
         assertThat(DeploymentRules.merged(stored, repeated.build()).bakeTimeInMinutes())
                 .isEqualTo(5);
-    }
-
-    @Test
-    void theCircuitBreakerOfBlueGreenNeedsFeatureLevel2() {
-        var configuration = DeploymentConfiguration.builder()
-                .strategy("BLUE_GREEN")
-                .deploymentCircuitBreaker(b -> b.enable(true))
-                .build();
-        assertThatThrownBy(() -> DeploymentRules.checkLevel(configuration, 1)).hasMessageContaining("feature level 2");
-        DeploymentRules.checkLevel(configuration, 2);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,11 +45,6 @@ class BrokenWorkerTest {
 
     /** Nothing is reported of the tasks on these. */
     private final Set<WorkerId> hanging = new HashSet<>();
-
-    @BeforeEach
-    void level() {
-        fixture.apply(new Command.RaiseLevel(3));
-    }
 
     private WorkerId worker(int tasks) {
         return fixture.worker(tasks * 256, tasks * 128, Map.of());
@@ -479,8 +473,7 @@ class BrokenWorkerTest {
 
     @Test
     void belowFeatureLevel3NothingIsRecorded() {
-        var old = new CoreFixture(5);
-        old.apply(new Command.RaiseLevel(2));
+        var old = new CoreFixture(5, null, FeatureLevel.V2);
         WorkerId worker = old.worker(256, 128, Map.of());
         var task = old.started(old.apply(old.run(old.definition("web", CoreFixture.SMALL), worker, null)));
         old.report(task, Status.STOPPED, ERROR);

@@ -6,6 +6,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Transitions;
@@ -43,12 +44,14 @@ class FencingTest {
     private ServiceDriver driver = new ServiceDriver(fixture);
     private WorkerId first = fixture.worker(4096, 4096, LEASES);
 
-    private void upgrade(Policy policy) {
-        for (Command command : List.of(new Command.RaiseLevel(3), new Command.SetPolicy(policy))) {
-            fixture.setState(
-                    ClusterState.of(Transitions.apply(fixture.globalState().state(), command, fixture.time.nowMillis())
-                            .state()));
-        }
+    private void configure(Policy policy) {
+        applyAtHome(new Command.SetPolicy(policy));
+    }
+
+    private void applyAtHome(Command command) {
+        fixture.setState(
+                ClusterState.of(Transitions.apply(fixture.globalState().state(), command, fixture.time.nowMillis())
+                        .state()));
     }
 
     private void create(int count, int maximumPercent, Map<String, String> tags) {
@@ -123,7 +126,7 @@ class FencingTest {
         "fencing=off, lost-after=10s, 60"
     })
     void aRestartDelaysTheLossOfUnfencedTasks(String ownTags, String laterTags, long seconds) {
-        upgrade(AUTO);
+        configure(AUTO);
         create(2, 200, tags(ownTags));
         tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags(laterTags));
         announceRestart();
@@ -135,7 +138,7 @@ class FencingTest {
 
     @Test
     void aFencedTaskIsLostAloneDuringARestart() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(1, 200, Map.of());
         Task unfenced = task();
         var single = new ServiceKey(CoreFixture.WEB.cluster(), "single");
@@ -157,7 +160,7 @@ class FencingTest {
     @ParameterizedTest
     @CsvSource({"299, false, false", "301, false, true", "299, true, false", "301, true, true"})
     void anAnnouncementWithoutARestartExpires(long seconds, boolean registers, boolean lost) {
-        upgrade(AUTO);
+        configure(AUTO);
         announceRestart();
         if (registers) {
             registerAgain(LEASES);
@@ -169,7 +172,7 @@ class FencingTest {
 
     @Test
     void aClustersTagLimitsARestart() {
-        upgrade(AUTO);
+        configure(AUTO);
         tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags("lost-after=60s"));
         announceRestart();
         loseFirst();
@@ -178,7 +181,7 @@ class FencingTest {
 
     @Test
     void aTaskKeepsItsExtraTimeUntilItsLeaseIsConfirmed() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(1, 200, Map.of());
         announceRestart();
         tag(Taggable.Kind.CLUSTER, fixture.machine(first).cluster(), tags("fencing=on"));
@@ -198,7 +201,7 @@ class FencingTest {
 
     @Test
     void aRestartIsOverdueAfterTheUsualDelay() {
-        upgrade(AUTO);
+        configure(AUTO);
         WorkerId id = fixture.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
         long due = fixture.time.nowMillis() + 60_000;
         assertThat(Losses.isRestartOverdue(fixture.globalState(), fixture.machine(id), due))
@@ -233,7 +236,8 @@ class FencingTest {
     })
     void onlyTheListedCasesAreFenced(
             String mode, int count, int maximumPercent, String ownTags, String clusterTags, boolean fenced) {
-        upgrade(Map.of("auto", AUTO, "all", ALL, "keep-returned", KEEP_RETURNED).get(mode));
+        configure(
+                Map.of("auto", AUTO, "all", ALL, "keep-returned", KEEP_RETURNED).get(mode));
         tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags(clusterTags));
         create(count, maximumPercent, tags(ownTags));
 
@@ -244,7 +248,7 @@ class FencingTest {
 
     @Test
     void tasksThatCanStillBeLostKeepTheirLeasesWhenTheDelayBecomesNever() {
-        upgrade(AUTO);
+        configure(AUTO);
         tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("lost-after=30s"));
         create(2, 200, Map.of());
 
@@ -257,7 +261,7 @@ class FencingTest {
 
     @Test
     void aDaemonOnOneWorkerIsNotFenced() {
-        upgrade(AUTO);
+        configure(AUTO);
         fixture.createService(
                 fixture.definition("app", CoreFixture.SMALL),
                 0,
@@ -273,16 +277,16 @@ class FencingTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anUpgradeTakesTheLeasesOfRunningTasksAway(boolean otherRegion) {
-        if (otherRegion) {
-            fixture = new CoreFixture(5, new AccountRegion("123456789012", "eu-west-1"));
-            driver = new ServiceDriver(fixture);
-            first = fixture.worker(4096, 4096, LEASES);
-        }
+        fixture = new CoreFixture(
+                5, otherRegion ? new AccountRegion("123456789012", "eu-west-1") : null, FeatureLevel.V2);
+        driver = new ServiceDriver(fixture);
+        first = fixture.worker(4096, 4096, LEASES);
         create(2, 200, Map.of());
         List<TaskId> before = driver.wanted().stream().map(Task::id).toList();
         assertThat(driver.wanted()).allMatch(task -> task.loss().wantsLease());
 
-        upgrade(AUTO);
+        applyAtHome(new Command.RaiseLevel(FeatureLevel.LATEST.number()));
+        configure(AUTO);
         driver.converge();
 
         assertThat(driver.wanted())
@@ -293,7 +297,7 @@ class FencingTest {
 
     @Test
     void aServiceThatShrinksToOneTaskIsFencedOnceItsWorkerConfirms() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(2, 100, Map.of());
         scale(1);
         assertThat(task().loss().wantsLease()).isTrue();
@@ -308,7 +312,7 @@ class FencingTest {
 
     @Test
     void aConfirmationOfAnEarlierRequestOrSessionIsRejected() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(1, 200, Map.of());
         tag(Taggable.Kind.CLUSTER, CoreFixture.CLUSTER, tags("fencing=on"));
         long earlier = task().loss().leaseRequest();
@@ -324,7 +328,7 @@ class FencingTest {
 
     @Test
     void lostTasksAreReplacedAndStayStoppedWhenTheirWorkerReturns() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(2, 100, Map.of());
         WorkerId second = fixture.worker(4096, 4096, LEASES);
 
@@ -338,7 +342,7 @@ class FencingTest {
 
     @Test
     void aLostTaskThatIsNoLongerNeededDoesNotWaitForItsWorker() {
-        upgrade(AUTO);
+        configure(AUTO);
         create(3, 200, Map.of());
         loseFirst();
         driver.converge();

@@ -73,7 +73,6 @@ class LossTest {
 
     @Test
     void aLostWorkerIsKnownAsDeregisteredForThirtyDays() {
-        fixture.apply(new Command.RaiseLevel(3));
         goAway(first, 60_000);
         fixture.apply(new InstanceCommand.DeregisterWorker(first, true));
         fixture.pass(Duration.ofDays(29));

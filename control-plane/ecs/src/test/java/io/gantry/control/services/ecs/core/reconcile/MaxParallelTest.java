@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
@@ -80,7 +79,6 @@ class MaxParallelTest {
 
     @Test
     void anEventNamesTheExitOfAHealthyTaskOnlyDuringADeployment() {
-        fixture.apply(new Command.RaiseLevel(4));
         create(4, 100, 200, 1);
         driver.reconcile();
         driver.runAgents();

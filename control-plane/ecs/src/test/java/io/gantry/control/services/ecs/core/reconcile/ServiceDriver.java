@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.StateInvariants;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -22,7 +21,6 @@ final class ServiceDriver {
 
     ServiceDriver(CoreFixture fixture) {
         this.fixture = fixture;
-        fixture.apply(new Command.RaiseLevel(2));
     }
 
     /** Tasks of a definition never reach RUNNING from now on. */

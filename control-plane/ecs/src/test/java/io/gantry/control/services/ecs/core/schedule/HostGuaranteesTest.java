@@ -58,7 +58,6 @@ class HostGuaranteesTest {
 
     @Test
     void aTaskRunsWithoutAGuaranteeAndSaysSo() {
-        fixture.apply(new Command.RaiseLevel(3));
         assertThat(attributesOfTaskOn(plain, withVolume(true)))
                 .containsExactly("gantry.not-enforced.volume-encryption");
         assertThat(attributesOfTaskOn(plain, withVolume(false))).isEmpty();

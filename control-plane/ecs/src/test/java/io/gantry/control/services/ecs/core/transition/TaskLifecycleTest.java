@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.CoreFixture;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -177,10 +176,8 @@ class TaskLifecycleTest {
     }
 
     @Test
-    void aTaskThatExceededItsStorageSaysSoFromLevel3() {
+    void aTaskThatExceededItsStorageSaysSo() {
         String reason = "EphemeralStorageError: too much";
-        assertThat(stoppedReason(reason)).isEqualTo("Essential container in task exited");
-        fixture.apply(new Command.RaiseLevel(3));
         assertThat(stoppedReason(reason)).isEqualTo(reason);
     }
 

@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudwatch.alarm.core;
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
@@ -43,11 +44,15 @@ public final class AlarmCommands {
 
     static void declare(Schema.Builder schema) {
         schema.tables(PendingAction.TABLE)
-                .command("cloudwatch.putAlarm", 2, Put.class, AlarmCommands::put)
-                .command("cloudwatch.deleteAlarms", 2, Delete.class, AlarmCommands::delete)
-                .command("cloudwatch.enableAlarmActions", 2, EnableActions.class, AlarmCommands::enable)
-                .command("cloudwatch.changeAlarmState", 2, ChangeState.class, AlarmCommands::change)
-                .command("cloudwatch.completeAlarmAction", 2, CompleteAction.class, AlarmCommands::complete);
+                .command("cloudwatch.putAlarm", FeatureLevel.V2, Put.class, AlarmCommands::put)
+                .command("cloudwatch.deleteAlarms", FeatureLevel.V2, Delete.class, AlarmCommands::delete)
+                .command("cloudwatch.enableAlarmActions", FeatureLevel.V2, EnableActions.class, AlarmCommands::enable)
+                .command("cloudwatch.changeAlarmState", FeatureLevel.V2, ChangeState.class, AlarmCommands::change)
+                .command(
+                        "cloudwatch.completeAlarmAction",
+                        FeatureLevel.V2,
+                        CompleteAction.class,
+                        AlarmCommands::complete);
     }
 
     private static Reply put(Tx tx, Put put) {

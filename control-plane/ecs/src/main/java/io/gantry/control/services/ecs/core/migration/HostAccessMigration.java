@@ -1,6 +1,7 @@
-package io.gantry.control.services.ecs.core.transition;
+package io.gantry.control.services.ecs.core.migration;
 
 import io.gantry.common.model.HostAccess;
+import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.schedule.HostAccessNeeds;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -12,14 +13,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Adds host access requirements to task definitions that feature level 1 stored without them. */
-final class HostAccessMigration {
-    private static final int LEVEL = 2;
+public final class HostAccessMigration {
 
     private HostAccessMigration() {}
 
     /** Runs when a worker registers, since only a worker that forbids something needs them. */
-    static void run(Tx tx, Map<String, String> workerAttributes) {
-        if (tx.level() < LEVEL
+    public static void run(Tx tx, Map<String, String> workerAttributes) {
+        if (!tx.has(Feature.HOST_ACCESS_REQUIREMENTS)
                 || Arrays.stream(HostAccess.values())
                         .noneMatch(access -> workerAttributes.containsKey(access.attribute()))) {
             return;
