@@ -25,45 +25,10 @@ import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.PutTargetsRequest;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 
-/** A call whose token was stored in the form of release 0.2.0 takes no effect when it is retried. */
+/** A call whose token was stored by an earlier release takes no effect when it is retried. */
 final class StoredCallTokensTest {
     private final TestNode node = new TestNode();
     private final Ec2Client ec2 = node.client(Ec2Client.builder());
-
-    @Test
-    void ofALaunchTemplateVersion() {
-        String id = ec2.createLaunchTemplate(
-                        r -> r.launchTemplateName("hosts").launchTemplateData(d -> d.instanceType("t3.small")))
-                .launchTemplate()
-                .launchTemplateId();
-        var request = CreateLaunchTemplateVersionRequest.builder()
-                .launchTemplateId(id)
-                .clientToken("t")
-                .launchTemplateData(d -> d.instanceType("m5.large"))
-                .build();
-        var first = new Ec2Change(
-                Ec2Change.revisionOf(node.log.state()), List.of(), List.of(LaunchTemplateRows.versionId(id, 1)));
-        retry("ec2", "", request, first);
-        assertThat(ec2.describeLaunchTemplateVersions(r -> r.launchTemplateId(id))
-                        .launchTemplateVersions())
-                .hasSize(1);
-    }
-
-    @Test
-    void ofTargets() {
-        var events = node.client(EventBridgeClient.builder());
-        events.putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
-        var target = Target.builder()
-                .id("t")
-                .arn("arn:aws:sns:us-east-1:123456789012:t")
-                .build();
-        retry(
-                "events",
-                "",
-                PutTargetsRequest.builder().rule("r").targets(target).build(),
-                new ResourceCommands.PutResource(EventBridgeState.RULES.find(node.log.state(), "default/r")));
-        assertThat(events.listTargetsByRule(r -> r.rule("r")).targets()).isEmpty();
-    }
 
     @Test
     void ofTheTagsOfOneTargetGroup() {

@@ -219,7 +219,7 @@ class DeploymentPropertyTest {
             if (plan == null) {
                 return;
             }
-            Service lane = Check.present(Lanes.find(service, plan.lane()), plan);
+            Service lane = service.byLanes() ? Check.present(Lanes.find(service, plan.lane()), plan) : service;
             ServiceTasks before = ServiceTasks.of(fixture.state(), lane);
             fixture.apply(plan);
             check(before);
@@ -235,7 +235,9 @@ class DeploymentPropertyTest {
         int least = Math.min(lane.minimumHealthy(), lane.desiredCount());
         assertThat(after.healthy()).isGreaterThanOrEqualTo(Math.min(before.healthy(), least));
         if (lane.primary().stalled()) {
-            assertThat(after.alive()).as("a failed one starts nothing").isLessThanOrEqualTo(before.alive());
+            assertThat(after.all().filter(task -> task.deployment() == lane.primary().number()).map(Task::id))
+                    .as("a failed one starts nothing")
+                    .isSubsetOf(before.all().map(Task::id).toList());
         }
     }
 

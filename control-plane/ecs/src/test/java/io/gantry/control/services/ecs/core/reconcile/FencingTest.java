@@ -192,6 +192,8 @@ class FencingTest {
 
     @Test
     void belowLevelThreeARestartDelaysNothing() {
+        fixture = new CoreFixture(5, null, FeatureLevel.V2);
+        first = fixture.worker(4096, 4096, LEASES);
         announceRestart();
         loseFirst();
         assertThat(fixture.machine(first).lost()).isTrue();

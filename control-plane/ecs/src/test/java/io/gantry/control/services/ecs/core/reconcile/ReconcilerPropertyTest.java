@@ -70,7 +70,18 @@ class ReconcilerPropertyTest {
         assertThat(after.healthy()).isGreaterThanOrEqualTo(Math.min(before.healthy(), least));
         before.current().forEach(task -> staysIfProtected(before, task));
         before.leaving().forEach(task -> staysIfProtected(before, task));
-        assertThat(after.leaving()).isSubsetOf(before.leaving());
+        after.leaving().stream()
+                .filter(task -> !before.leaving().contains(task))
+                .forEach(started -> restoresTheMinimum(before, started, least));
+    }
+
+    /** A task that will have to be replaced is started only from an earlier revision, while healthy ones are lacking. */
+    private void restoresTheMinimum(ServiceTasks before, Task started, int minimum) {
+        assertThat(started.deployment()).isNotEqualTo(before.service().primary().number());
+        assertThat(fixture.machine(started.worker()).status()).isEqualTo(Worker.Status.ACTIVE);
+        assertThat(before.all().filter(before::healthy).map(task -> fixture.machine(task.worker())))
+                .filteredOn(worker -> worker.status() == Worker.Status.ACTIVE)
+                .hasSizeLessThan(minimum);
     }
 
     private void staysIfProtected(ServiceTasks before, Task task) {

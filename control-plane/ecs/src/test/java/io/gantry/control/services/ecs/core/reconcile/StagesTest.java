@@ -429,7 +429,7 @@ class StagesTest {
         green = fixture.service().primary().number();
         assertThat(fixture.deploymentOf(superseded).status()).isEqualTo(Status.STOPPED);
         assertThat(staging().stage()).isEqualTo(Stage.RECONCILE_SERVICE);
-        assertThat(staging().blue()).isEqualTo(blue);
+        assertThat(staging().blue()).as("the revision with the traffic").isEqualTo(superseded);
         finish();
         assertAtGreen();
     }

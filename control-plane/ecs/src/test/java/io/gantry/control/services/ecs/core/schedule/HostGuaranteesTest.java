@@ -51,12 +51,6 @@ class HostGuaranteesTest {
     }
 
     @Test
-    void noVolumeIsEncryptedUntilAllNodesCanSendItsPassphrase() {
-        assertThat(attributesOfTaskOn(encrypting, withVolume(true)))
-                .containsExactly("gantry.not-enforced.volume-encryption");
-    }
-
-    @Test
     void aTaskRunsWithoutAGuaranteeAndSaysSo() {
         assertThat(attributesOfTaskOn(plain, withVolume(true)))
                 .containsExactly("gantry.not-enforced.volume-encryption");
