@@ -8,22 +8,14 @@ import io.gantry.control.aws.JsonForm;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ec2.core.Ec2Change;
-import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import io.gantry.control.services.elb.core.ElbState;
-import io.gantry.control.services.eventbridge.core.EventBridgeState;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateVersionRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.AddTagsRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Tag;
-import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
-import software.amazon.awssdk.services.eventbridge.model.PutTargetsRequest;
-import software.amazon.awssdk.services.eventbridge.model.Target;
 
 /** A call whose token was stored by an earlier release takes no effect when it is retried. */
 final class StoredCallTokensTest {

@@ -49,6 +49,15 @@ record Format(Path directory) {
         return directory.resolve("story.log");
     }
 
+    /** Absent until the release changes a rule of apply; see {@link StoriesTest}. */
+    Path stories() {
+        return directory.resolve("stories.txt");
+    }
+
+    String name() {
+        return directory.getFileName().toString();
+    }
+
     Path snapshot() {
         return directory.resolve("snapshot");
     }

@@ -8,6 +8,7 @@ import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Header;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Kinds;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
@@ -45,11 +46,15 @@ import tools.jackson.databind.JsonNode;
  *     -Dgantry.formats=write
  * </pre>
  *
- * <p>That never overwrites: remove the directory of a release that is not out yet to write it anew.
+ * <p>That never overwrites: remove {@code expected.txt} of a release that is not out yet to write it anew.
  */
 class FormatsTest {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
     private static final String HOW = "add what this release writes: see the documentation of FormatsTest";
+
+    static Format format(String release) {
+        return new Format(FORMATS.resolve(release));
+    }
 
     static Stream<Format> formats() {
         try (Stream<Path> directories = Files.list(FORMATS)) {
@@ -62,9 +67,9 @@ class FormatsTest {
     @Test
     @EnabledIfSystemProperty(named = "gantry.formats", matches = "write")
     void write() throws IOException {
-        Path directory = FORMATS.resolve(Release.OWN.name());
-        assertThat(directory).as("what was released stays").doesNotExist();
-        new Format(directory).write();
+        Format own = format(Release.OWN.name());
+        assertThat(own.expected()).as("what was released stays").doesNotExist();
+        own.write();
     }
 
     @ParameterizedTest
@@ -88,6 +93,17 @@ class FormatsTest {
         }
         formats().forEach(format -> missing.removeAll(covered(format)));
         assertThat(missing).as(HOW).isEmpty();
+    }
+
+    /** A node of the previous release stops at a command that it does not know. */
+    @Test
+    void aCommandThatThePreviousReleaseLacksHasAHigherLevel() {
+        Set<String> known = covered(format(FeatureLevel.MINIMUM.release()));
+        Schema schema = Schema.installed();
+        assertThat(Specimens.ofAll(schema.commands()))
+                .allSatisfy(command -> assertThat(schema.levelOf(command) > FeatureLevel.MINIMUM.number())
+                        .as(command.getClass().getName())
+                        .isEqualTo(!known.contains(command.getClass().getName())));
     }
 
     /** Jackson would write the value of such a method in place of the component's. */

@@ -28,8 +28,6 @@ public enum FeatureLevel {
         QUOTAS(V2),
         /** Workers that offer Fargate run the tasks of all clusters. */
         FARGATE_POOL(V2),
-        /** Other accounts and regions have a proxy row for each worker of the pool. */
-        FARGATE_POOL_PROXIES(V2),
         /** Task definitions that were stored without their host access requirements get them. */
         HOST_ACCESS_REQUIREMENTS(V2),
         /** A container instance is drained before it is interrupted. */
@@ -50,8 +48,6 @@ public enum FeatureLevel {
         SOURCE_REVISION(V2),
         /** A superseded deployment that has never worked wants no tasks. */
         ABANDON_FAILED_DEPLOYMENT(V2),
-        /** A daemon's unhealthy tasks stop before its healthy ones. */
-        UNHEALTHY_DAEMON_TASKS_FIRST(V2),
         /** A service is reconciled again when its tasks would be reported as slow. */
         SLOW_TASK_REPORTS(V2),
         /** A staged deployment starts from the revision that serves, not from the last completed one. */
@@ -62,16 +58,12 @@ public enum FeatureLevel {
         STAGES_KEEP_NEEDED_TASKS(V2),
         /** A service event names each lifecycle hook that a deployment waits for. */
         HOOK_EVENTS(V2),
-        /** A deleted Express service loses its ingress and its scaling target. */
-        EXPRESS_CLEANUP(V2),
 
         /** An account cannot take the share of a quota that is reserved for others. */
         QUOTA_SHARES(V3),
         /** The same holds for the addresses of load balancers. */
         BALANCER_ADDRESS_SHARES(V3),
-        /** The same holds for the public addresses of tasks. */
-        PUBLIC_ADDRESS_SHARES(V3),
-        /** A public address stores the account that uses it. */
+        /** A public address stores the account that uses it, and so counts against that account's share. */
         PUBLIC_ADDRESS_OWNERS(V3),
         /** The bytes of each log group are counted. */
         LOG_GROUP_USAGE(V3),
@@ -136,12 +128,8 @@ public enum FeatureLevel {
         TRAFFIC_REVISION_AS_BLUE(V4),
         /** A deployment of CodeDeploy starts from the task set with the traffic. */
         TRAFFIC_TASK_SET_AS_ORIGINAL(V4),
-        /** The room that was reserved for a moving volume's task is released. */
-        MOVE_RESERVATIONS(V4),
         /** A volume can be in Ceph. */
         CEPH_VOLUMES(V4),
-        /** A service event reports a problem of a volume in Ceph. */
-        CEPH_VOLUME_EVENTS(V4),
         /** A user's task gets no volume or snapshot of a managed service. */
         HIDDEN_VOLUMES(V4);
 

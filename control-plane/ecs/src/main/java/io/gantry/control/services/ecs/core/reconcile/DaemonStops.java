@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,8 +37,7 @@ public final class DaemonStops {
     Stream<Task> tasks() {
         // Those that are not healthy come first, so that they are the ones to go.
         return Stream.concat(serviceTasks.leaving().stream(), serviceTasks.current().stream())
-                .sorted(Comparator.comparing(
-                        task -> serviceTasks.has(Feature.UNHEALTHY_DAEMON_TASKS_FIRST) && serviceTasks.healthy(task)));
+                .sorted(Comparator.comparing(serviceTasks::healthy));
     }
 
     /** The one of the primary deployment stays, and among those the one that was there first. */

@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
-import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.AddressPools;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -97,11 +96,8 @@ public final class SubnetSelector {
     /** How many more such tasks fit into the account's share of a worker's public addresses. */
     public long publicRoom(View view, Worker worker) {
         Set<String> accounts = state.state().accounts();
-        if (request == null
-                || !request.publicIp()
-                || accounts.size() < 2
-                || !view.has(Feature.PUBLIC_ADDRESS_SHARES)
-                || !FargatePool.isShared(worker)) {
+        if (request == null || !request.publicIp() || accounts.size() < 2 || !FargatePool.isShared(worker)) {
+
             return Long.MAX_VALUE;
         }
         String text = worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE);

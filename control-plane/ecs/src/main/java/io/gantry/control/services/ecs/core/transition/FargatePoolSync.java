@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.table.SortedTable;
 import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -36,7 +35,7 @@ final class FargatePoolSync {
     }
 
     static void run(Tx home) {
-        if (home.has(Feature.FARGATE_POOL_PROXIES) && home.regions().size() > 0) {
+        if (home.regions().size() > 0) {
             new FargatePoolSync(home).run();
         }
     }

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.core.transition;
 
-import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.Reservation;
 import io.gantry.control.services.ecs.core.schedule.Claims;
 import io.gantry.control.services.ecs.core.schedule.Fit;
@@ -39,9 +38,7 @@ record ReservationEdits(Transaction edit) {
 
     /** Ends a service's reservations once it lacks no task, wherever its tasks were placed. */
     void release(Service service, long wantedTasks) {
-        if (!edit.tx.has(Feature.MOVE_RESERVATIONS)
-                || !service.keepsVolumes()
-                || wantedTasks < service.desiredCount()) {
+        if (!service.keepsVolumes() || wantedTasks < service.desiredCount()) {
             return;
         }
         Predicate<Claim> own =

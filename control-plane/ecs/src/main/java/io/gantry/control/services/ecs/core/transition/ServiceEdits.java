@@ -353,8 +353,7 @@ final class ServiceEdits {
         } else if (isIdle(updated)) {
             updated = updated.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
-            if (edit.tx.has(Feature.EXPRESS_CLEANUP)
-                    && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
+            if (service.spec().resourceManagementType() == ResourceManagementType.ECS) {
                 ExpressIngressEdits.delete(edit.tx, key);
                 ExpressScaling.TARGETS.delete(edit.tx, key.toString());
             }

@@ -116,9 +116,6 @@ final class VolumeEdits {
 
     /** Writes a service event when the worker of a volume in Ceph reports a problem, or its end. */
     static void onCommit(Tx tx) {
-        if (!tx.has(Feature.CEPH_VOLUME_EVENTS)) {
-            return;
-        }
         var before = tx.before().get(EbsState.VOLUMES.table());
         var events = new LinkedHashMap<ServiceKey, String>();
         tx.get(EbsState.VOLUMES.table()).forEachChange(before, (id, row) -> {

@@ -235,7 +235,9 @@ class DeploymentPropertyTest {
         int least = Math.min(lane.minimumHealthy(), lane.desiredCount());
         assertThat(after.healthy()).isGreaterThanOrEqualTo(Math.min(before.healthy(), least));
         if (lane.primary().stalled()) {
-            assertThat(after.all().filter(task -> task.deployment() == lane.primary().number()).map(Task::id))
+            assertThat(after.all()
+                            .filter(task -> task.deployment() == lane.primary().number())
+                            .map(Task::id))
                     .as("a failed one starts nothing")
                     .isSubsetOf(before.all().map(Task::id).toList());
         }

@@ -75,7 +75,9 @@ class ReconcilerPropertyTest {
                 .forEach(started -> restoresTheMinimum(before, started, least));
     }
 
-    /** A task that will have to be replaced is started only from an earlier revision, while healthy ones are lacking. */
+    /**
+     * A task that will have to be replaced is started only from an earlier revision, while healthy ones are lacking.
+     */
     private void restoresTheMinimum(ServiceTasks before, Task started, int minimum) {
         assertThat(started.deployment()).isNotEqualTo(before.service().primary().number());
         assertThat(fixture.machine(started.worker()).status()).isEqualTo(Worker.Status.ACTIVE);
