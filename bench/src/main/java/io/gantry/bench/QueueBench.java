@@ -2,7 +2,6 @@ package io.gantry.bench;
 
 import static io.gantry.bench.Containers.docker;
 
-import io.gantry.control.services.sqs.elasticmq.EngineTask;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,13 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Sends, receives and deletes messages, beside a queue on ElasticMQ and beside the same statements from pgbench. */
+/** Sends, receives and deletes messages, beside the same statements from pgbench. */
 @Command(
         name = "queue",
-        description = {
-            "Measure an SQS queue.",
-            "Compares with a queue on ElasticMQ, and with pgbench on the queue's own PostgreSQL."
-        })
+        description = {"Measure an SQS queue.", "Compares with pgbench on the queue's own PostgreSQL."})
 final class QueueBench implements Callable<Integer> {
     private static final int CLIENTS = 8;
     private static final int IDLE_POLLS = 1_000;
@@ -124,9 +120,8 @@ final class QueueBench implements Callable<Integer> {
         return 0;
     }
 
-    private static LocalInstallation start(Scratch scratch, List<String> settings, int nodes, int workers)
-            throws Exception {
-        var installation = LocalInstallation.start(scratch, settings, "up", nodes, workers, "docker");
+    private static LocalInstallation start(Scratch scratch, int nodes, int workers) throws Exception {
+        var installation = LocalInstallation.start(scratch, List.of(), "up", nodes, workers, "docker");
         try (var client = new QueueClient(installation.api().port())) {
             client.createQueue();
         }
@@ -135,18 +130,8 @@ final class QueueBench implements Callable<Integer> {
     }
 
     private void measureOneWorker(Scratch scratch, Report report) throws Exception {
-        LocalInstallation gantry = start(scratch, List.of(), 1, 1);
+        LocalInstallation gantry = start(scratch, 1, 1);
         var server = Server.of(scratch);
-        try (Scratch ofPeer = options.scratch()) {
-            LocalInstallation peer = start(ofPeer, List.of("GANTRY_SQS_ENGINE=" + startElasticMq(ofPeer)), 1, 1);
-            for (int batch : List.of(1, 10)) {
-                compare(
-                        report,
-                        batch + " a call, beside ElasticMQ",
-                        () -> rate(gantry, batch, options.time()),
-                        () -> rate(peer, batch, options.time()));
-            }
-        }
         for (int batch : List.of(1, 10)) {
             compare(
                     report,
@@ -169,7 +154,7 @@ final class QueueBench implements Callable<Integer> {
     }
 
     private void measureStandby(Scratch scratch, Report report) throws Exception {
-        LocalInstallation gantry = start(scratch, List.of(), 3, 2);
+        LocalInstallation gantry = start(scratch, 3, 2);
         Poll.until("the standby", () -> {
             for (String each : docker(scratch, "ps", "-q", "-f", "label=gantry.settings")
                     .lines()
@@ -185,21 +170,6 @@ final class QueueBench implements Callable<Integer> {
             report.add(batch + " a call, three nodes and a standby", "1/s", rates(gantry, batch), List.of());
         }
         report.add("from a send to a long poll on another node", "ms", wakeUps(gantry), List.of());
-    }
-
-    private static String startElasticMq(Scratch scratch) throws IOException {
-        int port = Scratch.freePorts(1);
-        Containers.run(
-                scratch,
-                "--network=host",
-                "--memory=1g",
-                "-v",
-                scratch.file("plain") + ":/data",
-                "-e",
-                "JAVA_TOOL_OPTIONS=" + EngineTask.OPTIONS + " -Drest-sqs.bind-hostname=127.0.0.1 -Drest-sqs.bind-port="
-                        + port,
-                Containers.builtImage(scratch, "elasticmq"));
-        return "http://127.0.0.1:" + port;
     }
 
     private void compare(Report report, String what, Rate gantry, Rate peer) throws Exception {

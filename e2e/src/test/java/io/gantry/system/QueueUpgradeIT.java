@@ -9,123 +9,73 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.gantry.common.time.Await;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.ecs.EcsClient;
-import software.amazon.awssdk.services.rds.RdsClient;
-import software.amazon.awssdk.services.rds.model.DBInstance;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 
-/** Upgrades the real release 0.3.0, whose queues are in ElasticMQ, one process at a time and under load. */
+/** Stops the real release 0.3.0, whose queues are in ElasticMQ, and starts this release on its data. */
 @Tag("release")
 final class QueueUpgradeIT {
     private static final String OLD_SERVICE = "sqs-000000000000-us-east-1-1";
-    private static final String DATABASE = "shop";
 
     /** The delay and the visibility timeout of the messages that must outlast the upgrade. */
-    private static final Duration HIDDEN = Duration.ofMinutes(6);
+    private static final Duration HIDDEN = Duration.ofMinutes(3);
 
     private static final Duration VISIBILITY = Duration.ofSeconds(30);
 
-    /** ElasticMQ is kept at least this long after calls have switched to PostgreSQL. */
-    private static final Duration MIN_OVERLAP = Duration.ofMinutes(5);
-
-    private UpgradeInstallation site;
     private SqsClient sqs;
     private EcsClient ecs;
-    private RdsClient rds;
 
     @Test
     void eachMessageOfRelease030Arrives() throws Exception {
-        try (var installation = new UpgradeInstallation("0.3.0");
+        try (var site = new UpgradeInstallation("0.3.0");
                 var load = new QueueLoad()) {
-            site = installation;
-            site.buildImages("postgres", "elasticmq");
+            site.buildImages("postgres");
+            site.old("images", "engines", "elasticmq");
             site.quickstartOldRelease("docker");
             sqs = site.client(SqsClient.builder(), "n1");
             ecs = site.ecs("n1");
-            rds = site.client(RdsClient.builder(), "n1");
-            createDatabase();
             List<SqsClient> nodes = NODES.stream()
                     .map(node -> site.client(RecordedQueue.builder(), node))
                     .toList();
-            List<RecordedQueue> busy = createQueues(nodes, "busy");
-            List<RecordedQueue> waiting = createQueues(nodes, "waiting");
+            var standard = new RecordedQueue(nodes, "jobs", Duration.ZERO);
+            var fifo = new RecordedQueue(nodes, "jobs.fifo", Duration.ZERO);
             var delayed = new RecordedQueue(nodes, "delayed.fifo", HIDDEN);
+            List<RecordedQueue> all = List.of(standard, fifo, delayed);
             List<Message> deadLetters = createDeadLetters();
-            awaitDatabase();
             assertThat(queueServices()).containsExactly(OLD_SERVICE);
 
             Instant hiddenUntil = Instant.now().plus(HIDDEN);
             fill(delayed);
-            var held = new LinkedHashMap<RecordedQueue, List<Message>>();
-            for (RecordedQueue queue :
-                    Stream.concat(busy.stream(), waiting.stream()).toList()) {
-                held.put(queue, fillAndHold(queue));
-                load.produce(queue);
-            }
-            busy.forEach(queue -> load.consume(queue, VISIBILITY));
-            load.consume(delayed, VISIBILITY);
+            Map<RecordedQueue, List<Message>> held = Map.of(standard, fillAndHold(standard), fifo, fillAndHold(fifo));
 
-            upgrade();
-            Instant rebooted = Instant.now();
-            rds.rebootDBInstance(r -> r.dbInstanceIdentifier(DATABASE));
-            awaitDatabase();
-
-            SLOW.until("the last minutes of the timeouts", () -> Instant.now().isAfter(hiddenUntil.minusSeconds(120)));
-            Instant resumed = log("deleting with old receipts");
+            log("stopping release 0.3.0");
+            site.old("down");
+            site.current("up");
+            SLOW.ignoring(SdkException.class).value("PostgreSQL", () -> receive("failing", 0), List::isEmpty);
+            log("deleting with old receipts");
             held.forEach((queue, messages) -> assertThat(messages).allMatch(queue::delete));
             assertThat(Instant.now())
                     .as("the hidden messages have outlasted the upgrade")
                     .isBefore(hiddenUntil);
-            waiting.forEach(queue -> load.consume(queue, VISIBILITY));
+            assertThat(site.current("status")).contains("being imported from ElasticMQ");
+            all.forEach(queue -> load.consume(queue, VISIBILITY));
+            List.of(standard, fifo).forEach(load::produce);
+
             Await.seconds(600)
                     .everyMillis(1_000)
-                    .value("no ElasticMQ", this::queueServices, all -> !all.contains(OLD_SERVICE));
-            assertThat(log("ElasticMQ is gone").minus(MIN_OVERLAP))
-                    .as("the latest time of the switch")
-                    .isBefore(resumed);
-
-            List<RecordedQueue> all =
-                    Stream.concat(held.keySet().stream(), Stream.of(delayed)).toList();
+                    .value("no ElasticMQ", this::queueServices, names -> !names.contains(OLD_SERVICE));
+            log("ElasticMQ is gone");
+            assertThat(site.current("status")).doesNotContain("ElasticMQ");
             load.drain(all);
-            assertAll(
-                    () -> assertAll(all.stream().map(queue -> queue::verify)),
-                    () -> assertAll(busy.stream().map(queue -> queue::verifyAvailability)),
-                    () -> verifyDeadLetters(deadLetters),
-                    () -> SLOW.value(
-                            "a restorable time",
-                            this::database,
-                            each -> each.latestRestorableTime() != null
-                                    && each.latestRestorableTime().isAfter(rebooted)));
-        }
-    }
-
-    private void upgrade() throws Exception {
-        for (String node : NODES) {
-            log("upgrading " + node);
-            site.current("restart", node);
-        }
-        log("waiting for PostgreSQL on the old workers");
-        SLOW.until("a primary and a standby", () -> {
-            List<String> members = queueServices().stream()
-                    .filter(name -> !name.equals(OLD_SERVICE))
-                    .toList();
-            return members.size() == 2
-                    && ecs.describeServices(r -> r.cluster("gantry.managed").services(members)).services().stream()
-                            .allMatch(each -> each.runningCount() == 1);
-        });
-        for (String worker : List.of("w1", "w2")) {
-            log("upgrading " + worker);
-            site.current("restart", worker);
+            assertAll(() -> assertAll(all.stream().map(queue -> queue::verify)), () -> verifyDeadLetters(deadLetters));
         }
     }
 
@@ -136,12 +86,6 @@ final class QueueUpgradeIT {
                 .toList();
     }
 
-    private static List<RecordedQueue> createQueues(List<SqsClient> nodes, String name) {
-        return Stream.of(name, name + ".fifo")
-                .map(each -> new RecordedQueue(nodes, each, Duration.ZERO))
-                .toList();
-    }
-
     private static void fill(RecordedQueue queue) {
         for (int number = 0; number < 3 * QueueLoad.GROUPS; number++) {
             assertThat(queue.send(queue.newMessage("g" + number % QueueLoad.GROUPS)))
@@ -149,7 +93,10 @@ final class QueueUpgradeIT {
         }
     }
 
-    /** Leaves waiting, delayed and in-flight messages, and returns some of those in flight. */
+    /**
+     * Leaves waiting, delayed and in-flight messages, and returns some of those in flight. After its restart, ElasticMQ
+     * delivers a FIFO message that was received before behind the later ones of its group.
+     */
     private static List<Message> fillAndHold(RecordedQueue queue) {
         fill(queue);
         if (!queue.isFifo()) {
@@ -158,6 +105,7 @@ final class QueueUpgradeIT {
         assertThat(queue.receive(2, HIDDEN)).hasSize(2);
         List<Message> held = queue.receive(2, HIDDEN);
         assertThat(held).hasSize(2);
+        assertThat(queue.receive(2, Duration.ZERO)).hasSize(2);
         return held;
     }
 
@@ -214,27 +162,5 @@ final class QueueUpgradeIT {
                 attributes.get("SentTimestamp"),
                 attributes.get("SenderId"),
                 attributes.get("AWSTraceHeader"));
-    }
-
-    private void createDatabase() {
-        rds.createDBInstance(r -> r.dbInstanceIdentifier(DATABASE)
-                .engine("postgres")
-                .dbInstanceClass("db.t3.micro")
-                .allocatedStorage(2)
-                .backupRetentionPeriod(1)
-                .publiclyAccessible(false)
-                .masterUsername("app")
-                .masterUserPassword(Databases.PASSWORD));
-    }
-
-    private DBInstance database() {
-        return rds.describeDBInstances(r -> r.dbInstanceIdentifier(DATABASE))
-                .dbInstances()
-                .getFirst();
-    }
-
-    private void awaitDatabase() {
-        SLOW.value(
-                "the database", this::database, each -> each.dbInstanceStatus().equals("available"));
     }
 }

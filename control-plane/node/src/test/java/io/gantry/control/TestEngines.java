@@ -11,11 +11,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.elasticmq.rest.sqs.SQSRestServerBuilder;
 
 /**
- * Engines on the loopback: PostgreSQL or ElasticMQ for queues, and for tables a server that accepts everything and
- * stores nothing.
+ * Engines on the loopback: PostgreSQL for queues, and for tables a server that accepts everything and stores nothing.
  */
 public final class TestEngines {
     private static final String TABLE = "{\"TableName\":\"t\",\"TableStatus\":\"ACTIVE\"}";
@@ -23,21 +21,7 @@ public final class TestEngines {
             endpoint(serve(_ -> "{\"Table\":%s,\"TableDescription\":%s}".formatted(TABLE, TABLE))
                     .getAddress());
 
-    /** Starts at its first use. */
-    private static final class ElasticMq {
-        static final EngineSettings.Endpoint ENDPOINT = endpoint(SQSRestServerBuilder.withInterface("127.0.0.1")
-                .withDynamicPort()
-                .start()
-                .waitUntilStarted()
-                .localAddress());
-    }
-
     private TestEngines() {}
-
-    /** As with the setting sqs-engine. */
-    public static EngineSettings withElasticMq() {
-        return new EngineSettings(Map.of(), 1024, ElasticMq.ENDPOINT, TABLES, 20, null);
-    }
 
     /** As with the settings sqs-database and sqs-storage. */
     public static EngineSettings with(TestPostgres database, int storageGib) {

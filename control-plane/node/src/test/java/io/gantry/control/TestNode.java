@@ -21,6 +21,7 @@ import io.gantry.control.kernel.raft.ReplicatedState;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
@@ -131,6 +132,19 @@ public final class TestNode {
         this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), null);
     }
 
+    /** An installation whose other nodes run the previous release. */
+    public static TestNode besidePreviousRelease(EngineSettings engines) {
+        return new TestNode(
+                State.EMPTY,
+                NodeContext.Storage.inMemory(),
+                null,
+                MachineProvider.NONE,
+                engines,
+                new VirtualTime(),
+                null,
+                FeatureLevel.MINIMUM);
+    }
+
     /** A new installation with an ACME authority. Its clock starts at the real time, which the authority has. */
     public static TestNode withAcme(AcmeSettings acme) {
         return new TestNode(
@@ -151,6 +165,18 @@ public final class TestNode {
             EngineSettings engines,
             VirtualTime time,
             AcmeSettings acme) {
+        this(state, storage, dnsDomain, machines, engines, time, acme, FeatureLevel.LATEST);
+    }
+
+    private TestNode(
+            State state,
+            NodeContext.Storage storage,
+            String dnsDomain,
+            MachineProvider machines,
+            EngineSettings engines,
+            VirtualTime time,
+            AcmeSettings acme,
+            FeatureLevel commonLevel) {
         this.acme = acme;
         this.engines = engines;
         this.time = time;
@@ -179,7 +205,7 @@ public final class TestNode {
         logic = NodeLogic.start(
                 context,
                 time,
-                () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                () -> CompletableFuture.completedFuture(commonLevel.number()),
                 new NodeLogic.Choices(
                         () -> identity,
                         Policy.DEFAULT.withSelectiveFencing(true),

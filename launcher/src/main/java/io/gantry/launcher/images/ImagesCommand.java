@@ -29,8 +29,7 @@ public final class ImagesCommand {
 
         @Parameters(
                 paramLabel = "ENGINE[:VERSION]",
-                description =
-                        "postgres, mariadb, valkey (the default three), mysql, elasticmq, java, nodejs or provided.")
+                description = "postgres, mariadb, valkey (the default three), mysql, java, nodejs or provided.")
         private List<String> names = new ArrayList<>();
 
         @Override

@@ -81,9 +81,8 @@ bootstrap() {
     chmod +x root/var/runtime/bootstrap
 }
 
-debian=() conda=() tools=() entry_point=
+debian=() conda=() tools=()
 case $engine in
-    elasticmq) conda=(openjdk=21) tools=(mvn) ;;
     java) conda=("openjdk=${version%.al*}") tools=(mvn) ;;
     nodejs) conda=("nodejs=$version") tools=(cmake g++ make) ;;
     provided) ;;
@@ -117,10 +116,6 @@ case $engine in
         unpack locales locales
         I18NPATH=$PWD/locales/usr/share/i18n localedef -i en_US -f UTF-8 "$PWD/root/usr/lib/locale/en_US.utf8"
         ;;
-    elasticmq)
-        from_maven root/opt/elasticmq org.elasticmq elasticmq-server_2.13 "$version"
-        entry_point='ENTRYPOINT ["java", "-cp", "/opt/elasticmq/*", "org.elasticmq.server.Main"]'
-        ;;
     java)
         from_maven root/var/runtime/lib com.amazonaws aws-lambda-java-runtime-interface-client 2.10.1
         bootstrap "exec java -XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAMPercentage=80.0 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-opens=java.base/java.util=ALL-UNNAMED \
@@ -139,7 +134,6 @@ cat >Dockerfile <<END
 FROM scratch
 COPY root /
 ENV PATH=/opt/engine/bin:/usr/lib/postgresql/$version/bin:/usr/sbin:/usr/bin LANG=C.UTF-8
-$entry_point
 END
 tar -cf context.tar Dockerfile root
 
@@ -154,5 +148,5 @@ esac
 {
     echo 'sh -c "touch /tmp/file"'
     printf '%s --version\n' cat chown cp date env grep mkdir mv rm sed setpriv sleep stat sync timeout "${programs[@]}"
-    if [[ $engine == java || $engine == elasticmq ]]; then echo 'java -version'; fi
+    if [[ $engine == java ]]; then echo 'java -version'; fi
 } >check.sh

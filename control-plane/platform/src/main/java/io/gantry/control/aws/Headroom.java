@@ -27,7 +27,9 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         SECONDS,
         ADDRESSES,
         COPIES,
-        COUNT
+        COUNT,
+        /** A setting that the operator can remove. */
+        OBSOLETE
     }
 
     /**
@@ -83,6 +85,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
             case ADDRESSES -> "has " + remaining + (remaining == 1 ? " address left" : " addresses left");
             case COPIES -> "has " + remaining + (remaining == 1 ? " copy" : " copies");
             case COUNT -> "has room for " + remaining + " more";
+            case OBSOLETE -> "is no longer needed";
             case SECONDS ->
                 remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";
         };

@@ -13,18 +13,21 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
+import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sqs.access.Queues;
 import io.gantry.control.services.sqs.api.MessageApi;
 import io.gantry.control.services.sqs.api.MoveTaskApi;
 import io.gantry.control.services.sqs.api.QueueApi;
+import io.gantry.control.services.sqs.controller.BlockingStep;
 import io.gantry.control.services.sqs.controller.MoveTasks;
-import io.gantry.control.services.sqs.controller.QueueMigration;
 import io.gantry.control.services.sqs.controller.QueueMonitor;
 import io.gantry.control.services.sqs.controller.StoreController;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
+import io.gantry.control.services.sqs.migration.ImportStatus;
+import io.gantry.control.services.sqs.migration.QueueImport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +41,15 @@ public final class SqsModule implements ServiceModule {
     private final NodeContext node;
     private final Queues queues;
     private final EngineSettings settings;
+    private final TaskCommands tasks;
+    private final ImportStatus imports;
     private final Map<AccountRegion, QueueMonitor.Usage> usage = new ConcurrentHashMap<>();
 
     public SqsModule(NodeContext node, TaskCommands tasks, EngineSettings settings) {
         this.node = node;
         this.settings = settings;
+        this.tasks = tasks;
+        imports = new ImportStatus(node, settings.queues() != null);
         queues = new Queues(node, tasks, settings);
     }
 
@@ -61,13 +68,18 @@ public final class SqsModule implements ServiceModule {
     @Override
     public List<Controller> controllers() {
         return List.of(
-                loop(Duration.ofMillis(500), SqsState::isUsed, () -> new StoreController(settings)),
+                loop(Duration.ofMillis(500), SqsState::isUsed, () -> new StoreController(queues, settings)),
                 loop(QueueMonitor.PERIOD, SqsState::isUsed, () -> new QueueMonitor(queues, usage)),
-                loop(Duration.ofMillis(100), QueueMigration::isActive, () -> new QueueMigration(queues)),
+                loop(QueueImport.PERIOD, state -> SqsState.migration(state) != null, this::newImport),
                 loop(
                         MoveTasks.PERIOD,
                         state -> state.get(SqsState.MOVE_TASKS.table()).size() > 0,
                         () -> new MoveTasks(queues)));
+    }
+
+    private BlockingStep newImport() {
+        EngineClient external = settings.queues() == null ? null : new EngineClient(settings.queues(), "sqs");
+        return new QueueImport(queues.database(), tasks, external, imports)::reconcile;
     }
 
     private Controller loop(Duration period, Predicate<State> active, Supplier<RegionLoop.Step> steps) {
@@ -94,12 +106,12 @@ public final class SqsModule implements ServiceModule {
                         .in(region));
     }
 
-    /** Only the leader measures. */
+    /** Only the leader measures and imports. */
     @Override
     public Stream<Headroom> ownHeadroom() {
         usage.values()
                 .removeIf(each -> node.clock().nowMillis() - each.atMillis()
                         > QueueMonitor.PERIOD.multipliedBy(6).toMillis());
-        return usage.values().stream().map(QueueMonitor.Usage::headroom);
+        return Stream.concat(usage.values().stream().map(QueueMonitor.Usage::headroom), imports.warnings());
     }
 }

@@ -1,4 +1,4 @@
-/** Amazon SQS, on ElasticMQ. */
+/** Amazon SQS, on PostgreSQL. */
 @NullMarked
 package io.gantry.control.services.sqs;
 

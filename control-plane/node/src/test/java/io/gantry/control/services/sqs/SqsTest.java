@@ -3,13 +3,12 @@ package io.gantry.control.services.sqs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.TestEngines;
 import io.gantry.control.TestNode;
-import io.gantry.control.TestPostgres;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.postgres.Database;
 import io.gantry.control.services.sqs.postgres.StoredQueue;
+import io.gantry.control.services.sqs.postgres.StoredQueue.Imported;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,30 +38,9 @@ import software.amazon.awssdk.services.sqs.model.OverLimitException;
 import software.amazon.awssdk.services.sqs.model.ReceiptHandleIsInvalidException;
 import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 
-/** Queues on a real PostgreSQL, whose clock the tests can advance. */
-final class SqsTest extends QueueCases {
+/** How the store orders, hides, moves and limits messages. */
+final class SqsTest extends QueueFixture {
     private static final Map<String, String> FIFO = Map.of("FifoQueue", "true", "ContentBasedDeduplication", "true");
-
-    private final TestPostgres database;
-    private Duration advanced = Duration.ZERO;
-
-    SqsTest() {
-        var created = new TestPostgres();
-        super(TestEngines.with(created, 1));
-        database = created;
-    }
-
-    @Override
-    void advance(Duration time) {
-        advanced = advanced.plus(time);
-        node.time.advance(Duration.ofMillis(200));
-        if (database.execute("SELECT to_regnamespace('gantry_sqs')") != null) {
-            database.execute(
-                    "CREATE OR REPLACE FUNCTION gantry_sqs.now_ms() RETURNS bigint LANGUAGE sql AS 'SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint + "
-                            + advanced.toMillis() + "'");
-        }
-        node.time.advance(time);
-    }
 
     private void send(String queue, String group, String... bodies) {
         Stream.of(bodies)
@@ -267,35 +245,40 @@ final class SqsTest extends QueueCases {
     }
 
     @Test
-    void aMessageFromElasticMqIsStoredOnceAndBeforeLaterOnesUnlessItWasDeleted() {
+    void importedMessagesAreStoredOnceAndInTheirOriginalOrderUnlessTheyWereDeleted() {
         String jobs = queue("jobs.fifo", FIFO);
-        send(jobs, "g", "new");
+        send(jobs, "g", "new", "5");
         var stored = new StoredQueue(
                 new Database(node.context, new TaskCommands(), database.url()),
                 node.log.state().realm().home(),
                 SqsState.QUEUES.find(node.log.state(), "jobs.fifo"));
-        List<Message> old = Stream.of("1", "2", "3", "4")
-                .map(body -> Message.builder()
-                        .messageId(UUID.randomUUID().toString())
-                        .body(body)
-                        .attributesWithStrings(Map.of(
-                                "MessageGroupId",
-                                "g",
-                                "MessageDeduplicationId",
-                                body,
-                                "ApproximateReceiveCount",
-                                "3",
-                                "SentTimestamp",
-                                Long.toString(System.currentTimeMillis())))
-                        .build())
-                .toList();
-        stored.importAll(old.subList(0, 2));
-        stored.deleteImported(List.of(old.get(0).messageId(), old.get(2).messageId()));
+        List<Imported> old =
+                Stream.of("4", "6", "1", "5", "3", "2").map(SqsTest::imported).toList();
+        stored.importAll(old.subList(0, 3));
+        stored.deleteImported(
+                List.of(old.get(2).message().messageId(), old.get(4).receiptId()));
         stored.importAll(old);
+        assertThat(depth(jobs)).containsExactly(5, 0, 0);
         assertThat(receive(jobs))
                 .extracting(
                         each -> each.body() + '/' + each.attributesAsStrings().get("ApproximateReceiveCount"))
-                .containsExactly("2/3", "4/3", "new/1");
+                .containsExactly("2/3", "4/3", "5/1", "6/3", "new/1");
+    }
+
+    /** Its body is its position. As for a dead letter, its receipts have another id. */
+    private static Imported imported(String body) {
+        var message = Message.builder()
+                .messageId(UUID.randomUUID().toString())
+                .body(body)
+                .attributesWithStrings(Map.of(
+                        "MessageGroupId",
+                        "g",
+                        "MessageDeduplicationId",
+                        body.equals("5") ? "ef2d127de37b942baad06145e54b0c619a1f22327b2ebbcfbec78f5564afe39d" : body,
+                        "SentTimestamp",
+                        Long.toString(System.currentTimeMillis())))
+                .build();
+        return new Imported(message, 2, UUID.randomUUID().toString(), Long.parseLong(body));
     }
 
     private ListMessageMoveTasksResultEntry lastTask(String queue) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operator's choices for engines.
  *
- * @param queues an ElasticMQ that the operator runs, or null
+ * @param queues the operator's ElasticMQ, whose messages are to be imported, or null
  * @param tables null if there is no engine for DynamoDB
  * @param queueStorageGib for the messages of each account and region
  * @param queueDatabase a PostgreSQL that the operator runs, or null

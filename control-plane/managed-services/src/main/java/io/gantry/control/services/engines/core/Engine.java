@@ -19,7 +19,6 @@ public enum Engine {
     MARIADB("mysql", 3306, "mariadb:%s", "10.11 10.6 11.4 11.8"),
     MYSQL("mysql", 3306, "mysql:%s", "8.4 8.0"),
     VALKEY("valkey", 6379, "valkey/valkey:%s", "9"),
-    ELASTICMQ("softwaremill/elasticmq:%s", "1.7.1"),
     NODEJS("public.ecr.aws/lambda/nodejs:%s", "24 22 20 18 16"),
     JAVA("public.ecr.aws/lambda/java:%s", "21 25 17 11 8.al2"),
     PYTHON("public.ecr.aws/lambda/python:%s", "3.13 3.14 3.12 3.11 3.10 3.9 3.8"),

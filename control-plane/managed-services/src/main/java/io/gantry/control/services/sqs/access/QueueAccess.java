@@ -1,17 +1,19 @@
 package io.gantry.control.services.sqs.access;
 
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.sqs.core.Depth;
-import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.MoveTask;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
-import io.gantry.control.services.sqs.elasticmq.EngineQueue;
 import io.gantry.control.services.sqs.message.Messages;
+import io.gantry.control.services.sqs.migration.ElasticMq;
+import io.gantry.control.services.sqs.migration.ImportPlan;
 import io.gantry.control.services.sqs.postgres.Receipt;
 import io.gantry.control.services.sqs.postgres.StoreContents;
 import io.gantry.control.services.sqs.postgres.StoredQueue;
@@ -30,49 +32,41 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
 
-/** One queue as a request uses it. While its messages move, they are in ElasticMQ and in the store. */
+/** One queue as a request uses it. */
 public record QueueAccess(Queues queues, RequestContext context, Resource<QueueRow> row) {
-    /** No long poll stays with ElasticMQ for longer once its messages have begun to move. */
-    private static final int MAX_ENGINE_WAIT_SECONDS = 2;
-
     private State state() {
         return context.log().state();
     }
 
-    /** The call to the engine may have used up the request's time for the log. */
-    private State freshState() {
-        context.log().restartTimeout();
-        return context.log().fresh();
-    }
-
-    private EngineQueue old() {
-        return queues.elasticMq().open(context.region(), row, true);
-    }
-
-    /** A purge during a long poll gives the queue another row. */
-    private StoredQueue stored() {
-        return new StoredQueue(
-                queues.database(),
-                context.region(),
-                Objects.requireNonNullElse(SqsState.QUEUES.find(state(), row.id()), row));
-    }
-
     private <T> T onStore(Function<StoredQueue, T> call) {
+        beginImport();
         return queues.limited(row.model(), () -> call.apply(new StoredQueue(queues.database(), context.region(), row)));
     }
 
-    private static MessageStore.@Nullable Migration migration(State state) {
-        Resource<MessageStore> store = SqsState.store(state);
-        return store == null ? null : store.model().migration();
+    /** A leader of release 0.4.0 creates no store while it has the setting sqs-engine. */
+    private void beginImport() {
+        State state = state();
+        if (SqsState.store(state) == null && queues.needsImport(state)) {
+            var _ = context.log().commitUnconditionally(queues.storeCreation(context.region(), state));
+        }
     }
 
-    private boolean usesElasticMq() {
-        return queues.elasticMq().serves(state()) || migration(state()) != null;
-    }
-
-    private boolean sendsToElasticMq(State state) {
-        MessageStore.Migration migration = migration(state);
-        return queues.elasticMq().serves(state) || (migration != null && migration.forwards(row.model()));
+    /** The sender's next message would overtake this one, if a node of release 0.4.0 put that into ElasticMQ. */
+    private void closeElasticMq() {
+        beginImport();
+        if (ImportPlan.closing(state()) == null) {
+            return;
+        }
+        // Older nodes need ElasticMQ until the store serves, which this call waits for.
+        var _ = onStore(StoredQueue::nextSequenceNumber);
+        context.log().restartTimeout();
+        Command closing = ImportPlan.closing(state());
+        if (closing != null) {
+            var _ = context.log().commitUnconditionally(closing);
+        }
+        if (ImportPlan.closing(state()) != null) {
+            throw AwsErrors.unavailable("The queue engine is starting.");
+        }
     }
 
     private void announce() {
@@ -85,12 +79,8 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
 
     /** Takes valid messages. */
     public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
-        if (sendsToElasticMq(state())) {
-            SendMessageBatchResponse sent = old().send(entries);
-            // The sender's next message may go to the store, so this one must be there first. Its copy is a duplicate.
-            if (!row.model().isFifo() || sendsToElasticMq(freshState())) {
-                return sent;
-            }
+        if (row.model().isFifo()) {
+            closeElasticMq();
         }
         SendMessageBatchResponse sent = onStore(queue -> queue.send(entries));
         announce();
@@ -100,123 +90,95 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
     /** The messages have all their attributes. */
     public List<Message> receive(int max, int visibilitySeconds, int waitSeconds, @Nullable String attemptId) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
-        while (queues.elasticMq().serves(state())) {
-            int left = Math.clamp(Math.round((end - System.nanoTime()) / 1e9), 0, waitSeconds);
-            List<Message> received = old().receive(max, visibilitySeconds, Math.min(left, MAX_ENGINE_WAIT_SECONDS));
-            if (!received.isEmpty() && row.model().isFifo() && isMoving(freshState())) {
-                // Earlier messages of their groups may be in the store by now.
-                var _ = old().changeVisibility(received.stream()
-                        .map(each -> ChangeMessageVisibilityBatchRequestEntry.builder()
-                                .id(each.messageId())
-                                .receiptHandle(each.receiptHandle())
-                                .visibilityTimeout(0)
-                                .build())
-                        .toList());
-            } else if (!received.isEmpty() || left <= MAX_ENGINE_WAIT_SECONDS) {
-                return received;
-            }
-        }
         Supplier<List<Message>> receive =
-                () -> queues.limited(row.model(), () -> stored().receive(max, visibilitySeconds, attemptId));
+                () -> latest().onStore(queue -> queue.receive(max, visibilitySeconds, attemptId));
         return waitSeconds == 0 ? receive.get() : queues.polls(context.region()).poll(row.id(), max, end, receive);
     }
 
-    private boolean isMoving(State state) {
-        Resource<MessageStore> store = SqsState.store(state);
-        MessageStore.Migration migration = migration(state);
-        return store != null
-                && store.model().phase() != MessageStore.Phase.PREPARING
-                && (migration == null
-                        || context.node().clock().nowMillis() - migration.sinceMillis()
-                                >= MessageStore.Migration.DELAY_MILLIS / 2);
+    /** A purge during a long poll gives the queue another row. */
+    private QueueAccess latest() {
+        return new QueueAccess(
+                queues, context, Objects.requireNonNullElse(SqsState.QUEUES.find(state(), row.id()), row));
     }
 
-    /** Returns the entries that failed. */
+    /** Returns the entries that failed. A receipt of ElasticMQ is valid until the import ends. */
     public List<BatchResultErrorEntry> delete(List<DeleteMessageBatchRequestEntry> entries) {
-        var failed = byReceipt(
-                entries,
+        beginImport();
+        boolean imports = SqsState.migration(state()) != null;
+        var importedIds = new ArrayList<String>();
+        var others = new ArrayList<DeleteMessageBatchRequestEntry>();
+        for (var entry : entries) {
+            String id = imports ? ElasticMq.idInReceipt(entry.receiptHandle()) : null;
+            if (id != null) {
+                importedIds.add(id);
+            } else {
+                others.add(entry);
+            }
+        }
+        if (!importedIds.isEmpty()) {
+            new StoredQueue(queues.database(), context.region(), row).deleteImported(importedIds);
+        }
+        var failed = withReceipts(
+                others,
                 DeleteMessageBatchRequestEntry::id,
                 DeleteMessageBatchRequestEntry::receiptHandle,
-                StoredQueue::delete,
-                this::deleteFromBoth);
-        if (row.model().isFifo() && !queues.elasticMq().serves(state())) {
+                StoredQueue::delete);
+        if (row.model().isFifo()) {
             announce();
         }
         return failed;
-    }
-
-    /** A message whose visibility timeout has ended may have moved. */
-    private List<BatchResultErrorEntry> deleteFromBoth(EngineQueue old, List<DeleteMessageBatchRequestEntry> entries) {
-        if (!queues.elasticMq().serves(state())) {
-            stored().deleteImported(entries.stream()
-                    .map(each -> EngineQueue.messageIdOf(each.receiptHandle()))
-                    .toList());
-        }
-        return old.delete(entries);
     }
 
     /** Returns the entries that failed. */
     public List<BatchResultErrorEntry> changeVisibility(List<ChangeMessageVisibilityBatchRequestEntry> entries) {
-        var failed = byReceipt(
+        var failed = withReceipts(
                 entries,
                 ChangeMessageVisibilityBatchRequestEntry::id,
                 ChangeMessageVisibilityBatchRequestEntry::receiptHandle,
-                StoredQueue::changeVisibility,
-                EngineQueue::changeVisibility);
-        if (entries.stream().anyMatch(each -> each.visibilityTimeout() == 0)
-                && !queues.elasticMq().serves(state())) {
+                StoredQueue::changeVisibility);
+        if (entries.stream().anyMatch(each -> each.visibilityTimeout() == 0)) {
             announce();
         }
         return failed;
     }
 
-    /** Gives each entry to the engine that issued its receipt. */
-    private <E> List<BatchResultErrorEntry> byReceipt(
+    /** Makes a call with the entries whose receipts are well-formed. Returns those that failed, and the others. */
+    private <E> List<BatchResultErrorEntry> withReceipts(
             List<E> entries,
             Function<E, String> id,
             Function<E, String> handle,
-            BiFunction<StoredQueue, List<E>, List<BatchResultErrorEntry>> ofStore,
-            BiFunction<EngineQueue, List<E>, List<BatchResultErrorEntry>> ofElasticMq) {
+            BiFunction<StoredQueue, List<E>, List<BatchResultErrorEntry>> call) {
         var failed = new ArrayList<BatchResultErrorEntry>();
-        var stored = new ArrayList<E>();
-        var old = new ArrayList<E>();
+        var valid = new ArrayList<E>();
         for (E entry : entries) {
-            if (Receipt.parse(handle.apply(entry)) != null
-                    && !queues.elasticMq().serves(state())) {
-                stored.add(entry);
-            } else if (EngineQueue.isReceipt(handle.apply(entry)) && usesElasticMq()) {
-                old.add(entry);
+            if (Receipt.parse(handle.apply(entry)) != null) {
+                valid.add(entry);
             } else {
                 failed.add(Messages.failure(
                         id.apply(entry), "ReceiptHandleIsInvalid", "The receipt handle is not valid."));
             }
         }
-        if (!stored.isEmpty()) {
-            failed.addAll(onStore(queue -> ofStore.apply(queue, stored)));
-        }
-        if (!old.isEmpty()) {
-            failed.addAll(ofElasticMq.apply(old(), old));
+        if (!valid.isEmpty()) {
+            failed.addAll(onStore(queue -> call.apply(queue, valid)));
         }
         return failed;
     }
 
-    /** Takes whether it waits for an engine that is not available. */
+    /** Takes whether it waits for a store that is not available. */
     public Depth depth(boolean waits) {
-        Depth old = usesElasticMq()
-                ? queues.elasticMq().open(context.region(), row, waits).depth()
-                : new Depth(0, 0, 0);
-        return queues.elasticMq().serves(state())
-                ? old
-                : old.plus(new StoreContents(queues.database(), context.region())
-                        .measure(List.of(row.model().engineName()), waits)
-                        .getFirst()
-                        .depth());
+        beginImport();
+        return new StoreContents(queues.database(), context.region())
+                .measure(List.of(row.model().engineName()), waits)
+                .getFirst()
+                .depth();
     }
 
     /** A task that will move the messages that this queue has now. */
     public MoveTask newMoveTask(@Nullable String destinationArn, @Nullable Integer maxPerSecond) {
         new ErrorType("UnsupportedOperation")
-                .unless(!usesElasticMq(), "Messages cannot be moved while ElasticMQ holds these queues.");
+                .unless(
+                        SqsState.migration(state()) == null,
+                        "Messages cannot be moved before their import from ElasticMQ has ended.");
         return new MoveTask(
                 row.model().engineName(),
                 destinationArn,

@@ -1,23 +1,32 @@
 package io.gantry.control.services.sqs.access;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.metric.MetricRecorder;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
+import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.client.EngineSettings;
+import io.gantry.control.services.engines.core.Passwords;
+import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
-import io.gantry.control.services.sqs.elasticmq.QueueEngine;
+import io.gantry.control.services.sqs.core.StoreLifecycle;
+import io.gantry.control.services.sqs.migration.ImportPlan;
 import io.gantry.control.services.sqs.postgres.Database;
 import io.gantry.control.services.sqs.postgres.LongPolls;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What all queues of a node share: the engines, the long polls, and the limit on each queue's concurrent calls. */
+/** What all queues of a node share: the stores, the long polls, and the limit on each queue's concurrent calls. */
 public final class Queues {
     /** Fewer than a node's connections, so that other queues always find one. */
     private static final int MAX_CALLS_PER_QUEUE = 12;
@@ -25,22 +34,44 @@ public final class Queues {
     /** Longer than a call waits for its engine, whose error says more. */
     private static final long MAX_QUEUED_SECONDS = Database.MAX_WAIT.toSeconds() + 2;
 
+    private static final int STORE_ID_LENGTH = 12;
+
     private record Slots(Semaphore free, int users) {}
 
     private final NodeContext node;
-    private final QueueEngine elasticMq;
+    private final EngineSettings settings;
+    private final long startMillis;
     private final Database database;
     private final Map<AccountRegion, LongPolls> polls = new ConcurrentHashMap<>();
     private final Map<String, Slots> slots = new ConcurrentHashMap<>();
 
     public Queues(NodeContext node, TaskCommands tasks, EngineSettings settings) {
         this.node = node;
-        elasticMq = new QueueEngine(node, tasks, settings.queues());
+        this.settings = settings;
+        startMillis = node.clock().nowMillis();
         database = new Database(node, tasks, settings.queueDatabase());
     }
 
-    public QueueEngine elasticMq() {
-        return elasticMq;
+    /** Whether a store that is created now must import messages from ElasticMQ. */
+    boolean needsImport(State state) {
+        return ImportPlan.isNeeded(state, settings.queues() != null, startMillis);
+    }
+
+    /** The command that gives an account and region a store with the operator's settings. */
+    public Command storeCreation(AccountRegion region, State state) {
+        boolean imports = needsImport(state);
+        var cipher = new FieldCipher(node, region);
+        Supplier<String> password = () -> cipher.encrypt(ServerRequests.newPassword(), Passwords.BINDING);
+        String id = "sqs-"
+                + ServerRequests.randomText(node.random(), STORE_ID_LENGTH).toLowerCase(Locale.ROOT);
+        var store = new MessageStore(
+                imports ? MessageStore.Phase.PREPARING : MessageStore.Phase.SERVING,
+                node.clock().nowMillis(),
+                settings.queueMemoryMib(),
+                settings.queueStorageGib(),
+                settings.queueDatabase() != null ? null : new Passwords(password.get(), password.get()),
+                imports ? new MessageStore.Migration(0, List.of(), List.of(), false) : null);
+        return StoreLifecycle.creation(state, Resource.of(id, store));
     }
 
     public Database database() {

@@ -1,4 +1,4 @@
-/** Sends each call to the engine that has its messages. */
+/** Takes each call to the store that has its messages. */
 @NullMarked
 package io.gantry.control.services.sqs.access;
 

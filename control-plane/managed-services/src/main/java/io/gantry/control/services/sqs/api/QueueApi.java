@@ -128,7 +128,7 @@ public record QueueApi(Queues queues) {
     }
 
     private static String engineName(RequestContext context, boolean fifo) {
-        return "gantry-" + context.node().ids().uuid() + (fifo ? ".fifo" : "");
+        return "queue-" + context.node().ids().uuid() + (fifo ? ".fifo" : "");
     }
 
     private static SdkPojo create(RequestContext context, CreateQueueRequest request) {

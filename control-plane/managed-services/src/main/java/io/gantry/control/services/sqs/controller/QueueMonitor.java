@@ -12,9 +12,6 @@ import io.gantry.control.services.sqs.core.Depth;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
-import io.gantry.control.services.sqs.elasticmq.AgeEstimates;
-import io.gantry.control.services.sqs.elasticmq.EngineQueue;
-import io.gantry.control.services.sqs.elasticmq.EngineTask;
 import io.gantry.control.services.sqs.postgres.StoreContents;
 import io.gantry.control.services.sqs.postgres.StoreContents.Measurement;
 import java.time.Duration;
@@ -22,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
@@ -51,7 +47,6 @@ public final class QueueMonitor implements BlockingStep {
 
     private final Queues queues;
     private final Map<AccountRegion, Usage> usage;
-    private final AgeEstimates ages = new AgeEstimates();
     private long cleanedAtMillis;
 
     public QueueMonitor(Queues queues, Map<AccountRegion, Usage> usage) {
@@ -62,34 +57,13 @@ public final class QueueMonitor implements BlockingStep {
     @Override
     public void reconcile(Scope scope, long nowMillis) {
         Resource<MessageStore> store = SqsState.store(scope.state());
+        if (store != null) {
+            reconcile(scope, store.model(), nowMillis);
+        }
+    }
+
+    private void reconcile(Scope scope, MessageStore store, long now) {
         List<Resource<QueueRow>> rows = SqsState.QUEUES.list(scope.state(), "").toList();
-        if (queues.elasticMq().serves(scope.state())) {
-            reconcileElasticMq(scope, rows, nowMillis);
-        } else if (store != null) {
-            reconcileStore(scope, store.model(), rows, nowMillis);
-        }
-    }
-
-    private void reconcileElasticMq(Scope scope, List<Resource<QueueRow>> rows, long now) {
-        for (var retired : SqsState.RETIRED.list(scope.state(), "").toList()) {
-            long age = now - retired.createdAtMillis();
-            ages.forget(retired.id());
-            if (age > MIN_RETIRED_MILLIS / 4
-                    && queues.elasticMq().drop(scope.region(), retired.id())
-                    && age > MIN_RETIRED_MILLIS
-                    && !EngineTask.isRestoring(scope.state(), now)) {
-                var _ = scope.commands().submit(SqsState.RETIRED.deletion(retired.id()));
-            }
-        }
-        for (Resource<QueueRow> row : rows) {
-            EngineQueue queue = queues.elasticMq().open(scope.region(), row, false);
-            Depth depth = queue.depth();
-            record(scope, row, depth, ages.ageMillis(scope, queue, depth.total(), now));
-            setFull(scope, row, false);
-        }
-    }
-
-    private void reconcileStore(Scope scope, MessageStore store, List<Resource<QueueRow>> rows, long now) {
         var contents = new StoreContents(queues.database(), scope.region());
         var retired = SqsState.RETIRED.list(scope.state(), "").toList();
         List<Measurement> measured = contents.measure(
@@ -110,11 +84,7 @@ public final class QueueMonitor implements BlockingStep {
             Resource<QueueRow> row = rows.get(i);
             Measurement queue = measured.get(i);
             setFull(scope, row, isFull(queue.bytes(), used, store.capacityBytes(), rows.size()));
-            record(
-                    scope,
-                    row,
-                    store.migration() == null ? queue.depth() : withElasticMq(scope, row, queue.depth()),
-                    queue.ageMillis());
+            record(scope, row, queue.depth(), queue.ageMillis());
             if (queue.retainedMillis() > 1_000L * row.model().retentionSeconds()) {
                 expire(contents, row.model().engineName(), row.model().retentionSeconds(), end);
             }
@@ -130,15 +100,6 @@ public final class QueueMonitor implements BlockingStep {
         if (now - cleanedAtMillis >= CLEAN_UP_MILLIS) {
             contents.cleanUp();
             cleanedAtMillis = now;
-        }
-    }
-
-    private Depth withElasticMq(Scope scope, Resource<QueueRow> row, Depth stored) {
-        try {
-            return stored.plus(
-                    queues.elasticMq().open(scope.region(), row, false).depth());
-        } catch (AwsServiceException unavailable) {
-            return stored;
         }
     }
 

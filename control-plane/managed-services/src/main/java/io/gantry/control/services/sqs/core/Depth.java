@@ -14,10 +14,6 @@ public record Depth(long visible, long inFlight, long delayed) {
         return visible + inFlight + delayed;
     }
 
-    public Depth plus(Depth more) {
-        return new Depth(visible + more.visible, inFlight + more.inFlight, delayed + more.delayed);
-    }
-
     public Map<String, Long> attributes() {
         return Map.of(ATTRIBUTES.get(0), visible, ATTRIBUTES.get(1), inFlight, ATTRIBUTES.get(2), delayed);
     }

@@ -20,7 +20,7 @@ public record MessageStore(
         @Nullable Migration migration) {
     /** Calls use it only while it is {@link #SERVING}, so no message is stored in one that is being deleted. */
     public enum Phase {
-        /** ElasticMQ serves the queues until it answers. */
+        /** It will import messages, and has not answered yet. Nodes of release 0.4.0 still use ElasticMQ. */
         PREPARING,
         SERVING,
         /** There are no queues. */
@@ -29,27 +29,15 @@ public record MessageStore(
     }
 
     /**
-     * The move of the messages out of ElasticMQ. A FIFO queue is at first <i>forwarded</i>: its sends go to ElasticMQ,
-     * behind the earlier ones. It is then <i>held</i>: sends go to the store, but are not delivered before ElasticMQ's.
+     * The import of the messages in ElasticMQ. Nodes of release 0.4.0 send FIFO messages there, unless their queue is
+     * held or released, or the import is closing.
      *
      * @param sinceMillis when receives switched to the store
-     * @param held the engine names of the FIFO queues that are held
-     * @param released the same for those whose messages have all moved
-     * @param closing whether new queues skip ElasticMQ too, so that it can be removed once it is empty
+     * @param held the engine names of FIFO queues; only release 0.4.0 uses them
+     * @param released the engine names of the FIFO queues whose messages have all moved
      */
     public record Migration(long sinceMillis, List<String> held, List<String> released, boolean closing) {
-        /** The first message moves this long after the switch, when ElasticMQ's long polls have ended. */
-        public static final long DELAY_MILLIS = 6_000;
-
-        public static Migration since(long millis) {
-            return new Migration(millis, List.of(), List.of(), false);
-        }
-
-        public boolean forwards(QueueRow queue) {
-            return !closing && holds(queue) && !held.contains(queue.engineName());
-        }
-
-        /** Whether only the messages from ElasticMQ may be delivered. */
+        /** Whether a queue must not deliver yet, because ElasticMQ may have earlier messages. */
         public boolean holds(QueueRow queue) {
             return queue.isFifo() && !released.contains(queue.engineName());
         }

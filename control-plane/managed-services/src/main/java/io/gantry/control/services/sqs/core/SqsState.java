@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares the rows of SQS. */
 public final class SqsState {
-    /** The feature level of message stores and move tasks. */
-    public static final int LEVEL = 4;
-
     private static final String CURRENT = "current";
 
     /** A queue of the engine that is to be deleted, after a deletion or purge. */
@@ -62,6 +59,12 @@ public final class SqsState {
     /** The store that is not being deleted, if any. */
     public static @Nullable Resource<MessageStore> store(View view) {
         return STORES.findByName(view, CURRENT);
+    }
+
+    /** Null unless the store still imports messages. */
+    public static MessageStore.@Nullable Migration migration(View view) {
+        Resource<MessageStore> store = store(view);
+        return store == null ? null : store.model().migration();
     }
 
     /** The queue that an ARN ends with, if that exists. */

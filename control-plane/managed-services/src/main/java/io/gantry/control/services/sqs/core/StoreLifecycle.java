@@ -129,14 +129,12 @@ public final class StoreLifecycle implements ServerOwner {
                 == needed;
     }
 
-    /** Why the messages have no second copy although they could; null if they have one, or no worker can hold it. */
+    /** Why the messages have no second copy although they could, or null. An import reports for itself. */
     public static @Nullable String whyUnreplicated(State state, Resource<MessageStore> row) {
         Resource<Server> server = EngineState.SERVERS.find(state, row.id());
         String obstacle = Objects.requireNonNullElse(obstacle(state, row.id()), "");
-        if (row.model().migration() != null) {
-            return ("its messages are moving from ElasticMQ to PostgreSQL. " + obstacle).strip();
-        }
         return server == null
+                        || row.model().migration() != null
                         || server.model().roles().replication() == Roles.Replication.IN_SYNC
                         || !hasSecondWorker(state, row.id())
                 ? null
@@ -220,7 +218,9 @@ public final class StoreLifecycle implements ServerOwner {
     }
 
     private static @Nullable Command removal(State state, Resource<MessageStore> row) {
-        if (EngineState.SERVERS.find(state, row.id()) != null
+        // Queues without any row of a store would look like those that ElasticMQ holds.
+        if ((SqsState.hasQueues(state) && SqsState.store(state) == null)
+                || EngineState.SERVERS.find(state, row.id()) != null
                 || Ec2State.inVpc(state, Ec2State.INTERFACES, vpcId(row))
                         .findAny()
                         .isPresent()) {

@@ -1,4 +1,4 @@
-/** The rows of queues, and the estimate of their backlog; pure. */
+/** The rows of queues, and the server of their store; pure. */
 @NullMarked
 package io.gantry.control.services.sqs.core;
 

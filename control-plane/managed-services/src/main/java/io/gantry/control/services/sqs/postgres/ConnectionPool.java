@@ -2,16 +2,12 @@ package io.gantry.control.services.sqs.postgres;
 
 import io.gantry.control.services.engines.client.DatabaseUrl;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -71,33 +67,17 @@ final class ConnectionPool {
         return connection;
     }
 
-    /** A connection that does not count against the limit. The first one creates the schema. */
+    /** A connection that does not count against the limit. The first one creates or migrates the schema. */
     Connection open() throws SQLException, IOException {
         Connection connection = source.open();
         try (Statement statement = connection.createStatement()) {
             connection.setNetworkTimeout(Runnable::run, 1_000 * MAX_REPLY_SECONDS);
             statement.execute(SETTINGS);
-            if (!hasSchema(statement)) {
-                statement.execute("BEGIN; SELECT pg_advisory_xact_lock(hashtext('gantry_sqs'))");
-                statement.execute(hasSchema(statement) ? "COMMIT" : schema() + "COMMIT");
-            }
+            SchemaMigrations.migrate(statement);
             return connection;
-        } catch (SQLException failure) {
+        } catch (SQLException | IOException failure) {
             close(connection);
             throw failure;
-        }
-    }
-
-    private static boolean hasSchema(Statement statement) throws SQLException {
-        try (ResultSet rows = statement.executeQuery(
-                "SELECT FROM pg_tables WHERE schemaname = 'gantry_sqs' AND tablename = 'messages'")) {
-            return rows.next();
-        }
-    }
-
-    private static String schema() throws IOException {
-        try (InputStream in = Objects.requireNonNull(ConnectionPool.class.getResourceAsStream("schema.sql"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

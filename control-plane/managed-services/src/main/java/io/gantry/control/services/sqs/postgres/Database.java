@@ -157,8 +157,11 @@ public final class Database {
     ConnectionPool pool(AccountRegion region, boolean inAnyPhase) throws IOException {
         State state = state(region);
         Resource<MessageStore> store = SqsState.store(state);
-        if (store == null || !(inAnyPhase || store.model().phase() == MessageStore.Phase.SERVING)) {
+        if (store == null) {
             throw new IOException("It is starting.");
+        }
+        if (!inAnyPhase && store.model().phase() != MessageStore.Phase.SERVING) {
+            throw starting(state, store);
         }
         Passwords passwords = store.model().passwords();
         if (passwords == null) {
@@ -178,8 +181,7 @@ public final class Database {
                             .formatted(worker.id()));
         }
         if (primary == null || task == null || worker == null || task.last() != Task.Status.RUNNING) {
-            throw new IOException(
-                    Objects.requireNonNullElse(StoreLifecycle.obstacle(state, store.id()), "It is starting."));
+            throw starting(state, store);
         }
         return pools.compute(region, (_, known) -> {
                     if (known != null && known.task().equals(task.id())) {
@@ -194,6 +196,11 @@ public final class Database {
                             task.id(), new ConnectionPool(() -> connect(region, id, member, task, worker, passwords)));
                 })
                 .pool();
+    }
+
+    private static IOException starting(State state, Resource<MessageStore> store) {
+        return new IOException(
+                Objects.requireNonNullElse(StoreLifecycle.obstacle(state, store.id()), "It is starting."));
     }
 
     /** A call that waits for a primary fails once that is replaced. */

@@ -34,10 +34,10 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchResultEntry;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The messages of one queue in its store. Each method calls one function of {@code schema.sql}. */
+/** The messages of one queue in its store. Each method calls one function of its schema. */
 public record StoredQueue(Database database, AccountRegion region, Resource<QueueRow> row) {
     private static final String SEND = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?)";
-    private static final String IMPORT = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+    private static final String IMPORT = "SELECT import_messages(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
     private static final String RECEIVE = """
     SELECT seq, id, receives, earlier_receives, sent_at, first_received_at, source, attributes, body
     FROM receive(?, ?, ?, ?, ?, ?::uuid, ?, ?, ?::text) ORDER BY seq""";
@@ -52,6 +52,14 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
      * @param remaining whether there are more messages to move, which may be in flight
      */
     public record Redriven(int moved, @Nullable String unknownSource, boolean remaining) {}
+
+    /**
+     * A message from ElasticMQ.
+     *
+     * @param receiptId the id by which ElasticMQ's receipts name it
+     * @param position orders the messages of a FIFO group
+     */
+    public record Imported(Message message, int receives, String receiptId, long position) {}
 
     static UUID key(String engineName) {
         return UUID.nameUUIDFromBytes(engineName.getBytes(UTF_8));
@@ -143,19 +151,9 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
         return Long.toString(seq < 0 ? (seq + 9_000_000_000_000_000_000L) / 2 : seq);
     }
 
-    /**
-     * Stores messages that were just received from ElasticMQ, unless it has them already. That receive does not count.
-     */
-    public void importAll(List<Message> received) {
-        Function<Message, Integer> receives = each -> Integer.parseInt(Messages.attribute(each, Messages.RECEIVES)) - 1;
-        List<Message> messages = received.stream()
-                .map(each -> {
-                    var system = new TreeMap<>(each.attributesAsStrings());
-                    system.keySet()
-                            .removeIf(name -> (name.equals(Messages.FIRST_RECEIVED) && receives.apply(each) == 0));
-                    return each.copy(it -> it.attributesWithStrings(system));
-                })
-                .toList();
+    /** Stores messages, unless it has had them already. */
+    public void importAll(List<Imported> imported) {
+        List<Message> messages = imported.stream().map(Imported::message).toList();
         var _ = database.query(
                 region,
                 Retry.NEVER,
@@ -165,14 +163,16 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                         messages,
                         Collections.nCopies(messages.size(), 0),
                         array("int8", messages, each -> Messages.attribute(each, Messages.SENT)),
-                        array("int4", messages, receives::apply),
+                        array("int4", imported, Imported::receives),
                         array(
                                 "text",
                                 messages,
-                                each -> each.attributesAsStrings().get(Messages.SOURCE))));
+                                each -> each.attributesAsStrings().get(Messages.SOURCE)),
+                        array("uuid", imported, Imported::receiptId),
+                        array("int8", imported, Imported::position)));
     }
 
-    /** Deletes messages from ElasticMQ, also those that are about to be imported. */
+    /** Deletes imported messages, and keeps those that are still in ElasticMQ from being stored. */
     public void deleteImported(List<String> ids) {
         var _ = database.query(
                 region,
@@ -188,6 +188,7 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
     public List<Message> receive(int max, int visibilitySeconds, @Nullable String attemptId) {
         State state = database.state(region);
         QueueRow queue = row.model();
+        MessageStore.Migration migration = SqsState.migration(state);
         Resource<QueueRow> deadLetters = SqsState.deadLetterQueue(state, queue);
         return database.query(
                 region,
@@ -196,20 +197,13 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                 this::message,
                 key(),
                 max,
-                deliverableBelow(),
+                migration != null && migration.holds(queue) ? Long.MIN_VALUE : Long.MAX_VALUE,
                 queue.retentionSeconds(),
                 queue.maxReceiveCount(),
                 deadLetters == null ? null : key(deadLetters.model().engineName()),
                 SqsState.arn(region, row.id()),
                 visibilitySeconds,
                 isFifo() ? attemptId : null);
-    }
-
-    /** While ElasticMQ has messages of a FIFO queue, later ones must wait. */
-    private long deliverableBelow() {
-        Resource<MessageStore> store = SqsState.store(database.state(region));
-        MessageStore.Migration migration = store == null ? null : store.model().migration();
-        return migration != null && migration.holds(row.model()) ? 0 : Long.MAX_VALUE;
     }
 
     private Message message(ResultSet stored) throws SQLException {

@@ -1,4 +1,5 @@
 -- The messages of SQS. Each call of the API is one call of a function. Times are milliseconds of this server's clock.
+-- This file is version 1 of the schema, and stays as it was released. The files migration-N.sql change it.
 CREATE SCHEMA IF NOT EXISTS gantry_sqs;
 
 CREATE FUNCTION now_ms() RETURNS bigint LANGUAGE sql AS $$

@@ -4,25 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.HttpRequest;
-import io.gantry.control.TestNode;
-import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.autoscaling.controller.MachineProvider;
-import io.gantry.control.services.engines.client.EngineSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
-import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.InvalidAttributeValueException;
 import software.amazon.awssdk.services.sqs.model.Message;
@@ -31,42 +22,8 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 import software.amazon.awssdk.services.sqs.model.QueueNameExistsException;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
-/** What queues do on each engine. The SDK verifies the digests of all messages. */
-abstract class QueueCases {
-    static final String ARN = "arn:aws:sqs:us-east-1:123456789012:";
-
-    final TestNode node;
-    final SqsClient sqs;
-
-    QueueCases(EngineSettings engines) {
-        node = new TestNode(State.EMPTY, MachineProvider.NONE, engines);
-        sqs = node.client(SqsClient.builder());
-    }
-
-    /** Advances the clocks of the node and the engine. */
-    abstract void advance(Duration time);
-
-    /** All nodes draw the same ids, and share the engine. */
-    @BeforeEach
-    void drawOtherIds() {
-        ((Random) node.context.random()).setSeed(UUID.randomUUID().getLeastSignificantBits());
-    }
-
-    String queue(String name, Map<String, String> attributes) {
-        String url = sqs.createQueue(r -> r.queueName(name).attributesWithStrings(attributes))
-                .queueUrl();
-        node.time.advance(Duration.ofMillis(200));
-        return url;
-    }
-
-    List<Message> receive(String queue) {
-        return sqs.receiveMessage(r -> r.queueUrl(queue)
-                        .maxNumberOfMessages(10)
-                        .messageSystemAttributeNamesWithStrings("All")
-                        .messageAttributeNames("app.*"))
-                .messages();
-    }
-
+/** The attributes, batches, policies and protocols of queues. */
+final class SqsApiTest extends QueueFixture {
     static SendMessageBatchRequestEntry.Builder entry(String id) {
         return SendMessageBatchRequestEntry.builder().id(id).messageBody(id);
     }
