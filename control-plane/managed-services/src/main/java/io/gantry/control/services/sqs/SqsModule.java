@@ -88,7 +88,7 @@ public final class SqsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> headroom(State root) {
-        return root.everywhere().flatMap(SqsModule::missingCopy);
+        return Stream.concat(root.everywhere().flatMap(SqsModule::missingCopy), imports.sharedWarnings(root));
     }
 
     private static Stream<Headroom> missingCopy(State region) {
@@ -112,6 +112,6 @@ public final class SqsModule implements ServiceModule {
         usage.values()
                 .removeIf(each -> node.clock().nowMillis() - each.atMillis()
                         > QueueMonitor.PERIOD.multipliedBy(6).toMillis());
-        return Stream.concat(usage.values().stream().map(QueueMonitor.Usage::headroom), imports.warnings());
+        return Stream.concat(usage.values().stream().map(QueueMonitor.Usage::headroom), imports.ownWarnings());
     }
 }

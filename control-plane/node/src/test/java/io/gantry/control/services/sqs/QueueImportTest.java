@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.elasticmq.rest.sqs.SQSRestServerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,7 +147,8 @@ final class QueueImportTest {
                 "\n",
                 node.logic.modules().stream()
                         .filter(SqsModule.class::isInstance)
-                        .flatMap(module -> module.ownHeadroom().filter(Headroom::isLow))
+                        .flatMap(module -> Stream.concat(module.ownHeadroom(), module.headroom(node.log.state())))
+                        .filter(Headroom::isLow)
                         .map(Headroom::warning)
                         .toList());
     }

@@ -35,7 +35,20 @@ public final class ImportStatus {
         reports.put(region, new Report(text, node.clock().nowMillis()));
     }
 
-    public Stream<Headroom> warnings() {
+    void clear(AccountRegion region) {
+        reports.remove(region);
+    }
+
+    /** What any node knows, also under a leader of release 0.4.0. A report of this node says more, and replaces it. */
+    public Stream<Headroom> sharedWarnings(State root) {
+        return root.everywhere()
+                .filter(region -> ImportPlan.hasOlderNodes(region) && SqsState.migration(region) != null)
+                .map(region -> warning("FIFO queues and the end of the import wait until all nodes are upgraded.")
+                        .in(region))
+                .filter(warning -> reports.keySet().stream().noneMatch(region -> region.equals(warning.region())));
+    }
+
+    public Stream<Headroom> ownWarnings() {
         State root = node.replica().state();
         reports.entrySet()
                 .removeIf(each -> node.clock().nowMillis() - each.getValue().atMillis() > MAX_AGE_MILLIS
@@ -43,19 +56,20 @@ public final class ImportStatus {
         if (hasSetting && !ImportPlan.hasOlderNodes(root) && root.everywhere().allMatch(ImportStatus::isComplete)) {
             return Stream.of(new Headroom(SETTING, node.node(), null, 1, 2));
         }
-        return reports.entrySet().stream().map(each -> warning(each.getKey(), each.getValue()));
+        return reports.entrySet().stream()
+                .map(each -> warning(each.getValue().text()).in(each.getKey()));
     }
 
     private static boolean isComplete(State region) {
         return SqsState.store(region) == null ? !SqsState.hasQueues(region) : SqsState.migration(region) == null;
     }
 
-    private static Headroom warning(AccountRegion region, Report report) {
+    private static Headroom warning(String text) {
         var kind = new Headroom.Kind(
                 "queue_copies",
                 Headroom.Unit.COPIES,
                 "the storage of the queues",
-                "its messages are being imported from ElasticMQ. " + report.text());
-        return new Headroom(kind, "", region, 1, 2);
+                "its messages are being imported from ElasticMQ. " + text);
+        return new Headroom(kind, "", null, 1, 2);
     }
 }

@@ -101,7 +101,7 @@ public final class QueueImport {
         }
         List<Remainder> remainders = moveAll(scope, sources(scope, row));
         if (ImportPlan.hasOlderNodes(scope.state())) {
-            status.report(scope.region(), "FIFO queues and the end of the import wait until all nodes are upgraded.");
+            status.clear(scope.region());
             return null;
         }
         Migration next = advance(scope.region(), migration, remainders, nowMillis);
