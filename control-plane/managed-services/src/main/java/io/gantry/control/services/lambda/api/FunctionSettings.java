@@ -85,7 +85,7 @@ final class FunctionSettings {
         }
         FunctionConfiguration config =
                 builder.loggingConfig(logging(given.loggingConfig(), name)).build();
-        validate(context, config);
+        validate(config);
         var _ = FunctionAccess.role(context.node(), context.region(), config);
         return new FunctionRevision(
                 config,
@@ -105,7 +105,7 @@ final class FunctionSettings {
                 .build();
     }
 
-    private static void validate(RequestContext context, FunctionConfiguration config) {
+    private static void validate(FunctionConfiguration config) {
         INVALID.unless(
                 config.timeout() <= 900 && config.memorySize() <= 10_240,
                 "Timeout can be at most 900, and MemorySize 10240.");

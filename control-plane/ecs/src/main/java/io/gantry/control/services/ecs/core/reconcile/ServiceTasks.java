@@ -186,7 +186,7 @@ public record ServiceTasks(
 
     /** Whether a task counts towards the healthy minimum. */
     public boolean healthy(Task task) {
-        return has(Feature.LEAVING_TASK_HEALTH) || stays(task) ? TaskHealth.isHealthy(task, nowMillis) : runs(task);
+        return (has(Feature.LEAVING_TASK_HEALTH) || stays(task)) ? TaskHealth.isHealthy(task, nowMillis) : runs(task);
     }
 
     /** Healthy tasks of one deployment. */
