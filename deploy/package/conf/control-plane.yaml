@@ -158,10 +158,6 @@ data-dir: /var/lib/gantry/control-plane
 # Which service tasks stop when their worker cannot reach a quorum: auto, those of which a second
 # copy would be wrong, or all. The same on all nodes; the tag gantry:fencing overrides it.
 #fencing: auto
-# Not set by default. stop-returned is the same as fencing: all; keep-returned fences a service only
-# for gantry:fencing=on or gantry:volume-lost=latest-snapshot.
-#worker-on-return: keep-returned
-
 # Not set by default. A task that asks for one of these guarantees is placed only on a worker that
 # enforces it. The same on all nodes.
 #required-guarantees: [volume-encryption, ephemeral-storage, traffic-encryption]

@@ -32,6 +32,7 @@ public final class Settings {
     private final @Nullable YamlFile file;
     private final Map<String, String> environment;
     private final Set<String> known = new TreeSet<>();
+    private final Set<String> removed = new TreeSet<>();
     private final List<String> problems = new ArrayList<>();
 
     private Settings(@Nullable Path yaml, Map<String, String> environment) {
@@ -313,6 +314,14 @@ public final class Settings {
         problems.add("%s %s".formatted(source(name), reason));
     }
 
+    /** Adds a problem if a setting that no longer exists is in the file or the environment. */
+    public void refuseRemoved(String name, String replacement) {
+        if (isVariable(name) || (file != null && file.keys().containsKey(name))) {
+            removed.add(name);
+            refuse(name, "has been removed. " + replacement);
+        }
+    }
+
     private void missing(String name) {
         problems.add("%s%s is missing (in a file: %s)".formatted(PREFIX, name, key(name)));
     }
@@ -337,7 +346,7 @@ public final class Settings {
             return;
         }
         file.keys().forEach((name, written) -> {
-            if (!known.contains(name)) {
+            if (!known.contains(name) && !removed.contains(name)) {
                 problems.add("There is no setting %s; the closest is %s".formatted(written, key(closest(name))));
             }
         });

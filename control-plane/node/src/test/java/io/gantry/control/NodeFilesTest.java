@@ -42,7 +42,7 @@ final class NodeFilesTest {
         "traffic-encryption: On, traffic-encryption: true",
         "required-guarantees: Volume_Encryption, required-guarantees: [volume-encryption]",
         "throttling: ECS, throttling: ecs",
-        "fencing: All, worker-on-return: stop-returned",
+        "fencing: All, fencing: all",
         "peers: n1 = host:9000, peers: n1=host:9000",
         "functions: f = HTTP://host/F, functions: f=http://host/F",
         "public-url: HTTP://host:1/, public-url: http://host:1"
@@ -64,12 +64,26 @@ final class NodeFilesTest {
         "traffic-encryption: wireguard, traffic-encryption",
         "required-guarantees: encryption, required-guarantees",
         "fencing: some, fencing",
-        "'fencing: all\nworker-on-return: keep-returned', fencing",
-        "'fencing: auto\nworker-on-return: stop-returned', fencing",
         "worker-lost-after: 25h, worker-lost-after"
     })
     void whatCannotWorkIsRejectedByName(String line, String name) {
         assertThatThrownBy(() -> config(line)).hasMessageStartingWith(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"worker-on-return: stop-returned", "Worker_On_Return: keep-returned", "worker-on-return:"})
+    void aRemovedSettingInTheFileNamesItsReplacement(String line) {
+        assertThatThrownBy(() -> config(line))
+                .hasMessageStartingWith(line.substring(0, line.indexOf(':')) + " has been removed.")
+                .hasMessageContainingAll("fencing: all", "gantry:fencing=off")
+                .hasMessageNotContaining("closest");
+    }
+
+    @Test
+    void aRemovedSettingInTheEnvironmentIsNotIgnored() {
+        var variables = Map.of("GANTRY_DATA_DIR", "/data", "GANTRY_WORKER_ON_RETURN", "keep-returned");
+        assertThatThrownBy(() -> ControlPlaneConfig.from(Settings.of(null, variables)))
+                .hasMessageStartingWith("GANTRY_WORKER_ON_RETURN has been removed.");
     }
 
     @ParameterizedTest

@@ -103,12 +103,11 @@ public record ControlPlaneConfig(
      *
      * @param disconnectedAfter from 5 s to 10 min
      * @param lostAfterMillis as in {@link Policy}
-     * @param onReturn what becomes of tasks whose worker was lost and is back
-     * @param fencing which service tasks are fenced, unless they are kept on return
+     * @param fencing which service tasks are fenced
      */
-    public record Losses(Duration disconnectedAfter, long lostAfterMillis, OnReturn onReturn, Fencing fencing) {
+    public record Losses(Duration disconnectedAfter, long lostAfterMillis, Fencing fencing) {
         public static final Losses DEFAULT =
-                new Losses(Duration.ofSeconds(15), 60_000, OnReturn.STOP_RETURNED, Fencing.AUTO);
+                new Losses(Duration.ofSeconds(15), 60_000, Fencing.AUTO);
 
         private static final Duration MIN_DELAY = Duration.ofSeconds(5);
         private static final Duration MAX_DELAY = Duration.ofMinutes(10);
@@ -127,18 +126,11 @@ public record ControlPlaneConfig(
             if (lost == null) {
                 settings.refuse("WORKER_LOST_AFTER", "must be never, or from 10s to 24h");
             }
-            OnReturn onReturn = settings.choice("WORKER_ON_RETURN", OnReturn.class, DEFAULT.onReturn);
-            // An operator who sets stop-returned has asked for all tasks to end before they are
-            // replaced.
-            boolean stopsAll = onReturn == OnReturn.STOP_RETURNED
-                    && !settings.text("WORKER_ON_RETURN", "").isEmpty();
-            Fencing fencing = settings.choice("FENCING", Fencing.class, stopsAll ? Fencing.ALL : DEFAULT.fencing);
-            if (fencing == Fencing.ALL ? onReturn == OnReturn.KEEP_RETURNED : stopsAll) {
-                settings.refuse(
-                        "FENCING",
-                        "contradicts worker-on-return: stop-returned fences all service tasks, and keep-returned none. Remove one of the two settings");
-            }
-            return new Losses(disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, onReturn, fencing);
+            settings.refuseRemoved(
+                    "WORKER_ON_RETURN",
+                    "In place of stop-returned, set \"fencing: all\". In place of keep-returned, tag each service that must not be fenced with gantry:fencing=off");
+            Fencing fencing = settings.choice("FENCING", Fencing.class, DEFAULT.fencing);
+            return new Losses(disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, fencing);
         }
     }
 
@@ -171,14 +163,6 @@ public record ControlPlaneConfig(
             }
             return new Records(events, space, audit);
         }
-    }
-
-    /** What becomes of tasks whose worker was lost and is back. */
-    public enum OnReturn {
-        /** They have ended before, and others run in their place. */
-        STOP_RETURNED,
-        /** They go on unless others have been started in their place; until then both may run. */
-        KEEP_RETURNED
     }
 
     /** Which service tasks stop when their worker cannot reach a quorum. */
@@ -349,7 +333,7 @@ public record ControlPlaneConfig(
                 stoppedTaskRetention.toMillis(),
                 losses.disconnectedAfter().toMillis(),
                 losses.lostAfterMillis(),
-                losses.onReturn() == OnReturn.KEEP_RETURNED,
+                false,
                 limits.quotas(),
                 losses.fencing() == Fencing.AUTO,
                 requiredGuarantees,
