@@ -7,18 +7,10 @@ import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.Leftovers;
 import io.gantry.launcher.local.LocalMachines;
-import io.gantry.launcher.local.LocalProcess;
-import io.gantry.launcher.local.LocalProcess.Kind;
-import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Session;
-import io.gantry.launcher.local.Startup;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.options.HomeOption;
-import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.Progress;
-import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,8 +24,6 @@ import picocli.CommandLine.Option;
             "Data is kept, and the next \"gantry up\" restarts the services."
         })
 public final class DownCommand implements Callable<Integer> {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
-
     @Mixin
     private final HomeOption home = new HomeOption();
 
@@ -64,7 +54,7 @@ public final class DownCommand implements Callable<Integer> {
 
     private static void stop(Supervisor supervisor, Installation installation, Progress progress) {
         // Workers go first: they would report their tasks' end, and replacements would start.
-        end(Kind.WORKER, supervisor, installation, progress);
+        supervisor.stop(installation.workerMembers(), progress);
         var leftovers = new Leftovers(installation);
         leftovers.stopDataPlanes();
         int tasks = leftovers.stop();
@@ -72,24 +62,9 @@ public final class DownCommand implements Callable<Integer> {
         String what =
                 installation.engine() == Installation.ContainerEngineKind.DOCKER ? "containers" : "processes of tasks";
         progress.done("%d %s removed".formatted(tasks, what));
-        end(Kind.CONTROL_PLANE, supervisor, installation, progress);
+        supervisor.stop(installation.controlPlane(), progress);
         // After the nodes, which would replace them.
         new LocalMachines(installation, supervisor).stopAll();
         leftovers.removeNetworks();
-    }
-
-    private static void end(Kind kind, Supervisor supervisor, Installation installation, Progress progress) {
-        List<LocalProcess> running = supervisor.running(
-                installation.members().stream().filter(m -> m.kind() == kind).toList());
-        if (running.isEmpty()) {
-            return;
-        }
-        List<ProcessId> processes =
-                running.stream().map(supervisor::find).filter(Objects::nonNull).toList();
-        processes.forEach(ProcessId::terminate);
-        String ended = Patience.await(LIMIT, () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
-        processes.forEach(ProcessId::kill);
-        String how = ended == null ? "killed, as they did not stop" : ended;
-        progress.done(Startup.names(running) + " " + how);
     }
 }

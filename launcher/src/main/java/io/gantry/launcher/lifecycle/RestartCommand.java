@@ -1,6 +1,7 @@
 package io.gantry.launcher.lifecycle;
 
 import io.gantry.launcher.local.Exclusive;
+import io.gantry.launcher.local.FullRestart;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.LocalProcess;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
         name = "restart",
         description = {
             "Restart local nodes and workers one at a time.",
-            "They restart with the current build. A leader transfers leadership first, and each node catches up before the next restarts. Tasks keep running while their worker restarts."
+            "They restart with the current build. A leader transfers leadership first, and each node catches up before the next restarts. Tasks keep running while their worker restarts. From release 0.3.0 or earlier, all processes stop before any starts."
         })
 public final class RestartCommand implements Callable<Integer> {
     @Mixin
@@ -40,8 +41,15 @@ public final class RestartCommand implements Callable<Integer> {
         List<LocalProcess> chosen = names.isEmpty()
                 ? installation.members()
                 : names.stream().distinct().map(installation::member).toList();
-        var restart = new RollingRestart(session, new Progress(System.out));
-        Exclusive.run(layout, () -> restart.run(ordered(session, chosen)));
+        var progress = new Progress(System.out);
+        Exclusive.run(layout, () -> {
+            if (names.isEmpty() && FullRestart.isNeeded(session)) {
+                FullRestart.run(session, progress);
+            } else {
+                FullRestart.requireNotNeeded(session);
+                new RollingRestart(session, progress).run(ordered(session, chosen));
+            }
+        });
         return 0;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param workers how many are connected
  * @param tasks how many there are by status
  * @param group the control plane that it belongs to, or is to; empty while it looks for one
- * @param release of its program; null, like the levels, of a node too old to say
+ * @param release of its program
  * @param level feature level of the installation
  * @param knownLevel the highest that its program knows
  * @param faults what requests run into because an operator wants it

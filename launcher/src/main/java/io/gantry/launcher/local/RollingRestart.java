@@ -74,22 +74,11 @@ public final class RollingRestart {
 
     private void handOver(LocalProcess node) {
         try {
-            try {
-                transferLeadership(node);
-            } catch (ApiClient.RefusedException first) {
-                // Release 0.1.0 reconnects to a restarted node only after a request has failed.
-                if (leads(session, node)) {
-                    transferLeadership(node);
-                }
-            }
+            session.apiOf(node).operate("transfer-leadership", JsonNodeFactory.instance.objectNode());
         } catch (ApiClient.RefusedException refused) {
             // The others elect one when the node is gone; it takes them a moment longer.
             progress.done("%s did not hand over: %s".formatted(node.name(), refused.getMessage()));
         }
-    }
-
-    private void transferLeadership(LocalProcess node) {
-        session.apiOf(node).operate("transfer-leadership", JsonNodeFactory.instance.objectNode());
     }
 
     private void restartWorker(LocalProcess worker) {

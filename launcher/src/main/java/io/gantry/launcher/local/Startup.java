@@ -28,6 +28,7 @@ public final class Startup {
 
     /** Returns once all nodes serve and all workers are connected. */
     public void run() {
+        FullRestart.requireNotNeeded(session);
         List<LocalProcess> running = supervisor.running(installation.members());
         List<LocalProcess> stopped = installation.members().stream()
                 .filter(m -> !running.contains(m))

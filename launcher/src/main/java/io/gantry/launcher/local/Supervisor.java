@@ -2,15 +2,20 @@ package io.gantry.launcher.local;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Patience;
+import io.gantry.launcher.text.Progress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -46,6 +51,8 @@ public final class Supervisor {
 
     // The address as such: the name of the loopback may stand for an IPv6 one.
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral(LocalProcess.HOST);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Layout layout;
     private final Distribution distribution;
@@ -109,12 +116,8 @@ public final class Supervisor {
                 .redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(output.toFile());
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeAll(OWN_SETTINGS);
-        if (member.isNode()) {
-            environment.put("GANTRY_LOCAL_HOME", layout.home().toAbsolutePath().toString());
-        }
-        environment.put("GANTRY_CLOCK_OFFSET_FILE", layout.clockOffset(member).toString());
+        builder.environment().keySet().removeAll(OWN_SETTINGS);
+        builder.environment().putAll(addedVariables(member));
         try {
             PrivateDirectory.ensure(layout.data(member));
             Process process = builder.start();
@@ -128,6 +131,43 @@ public final class Supervisor {
             String message = "%s cannot start: %s".formatted(member.name(), refused.getMessage());
             throw new Failure(message, refused);
         }
+    }
+
+    /** The variables that a member is started with. */
+    Map<String, String> environment(LocalProcess member) {
+        var environment = new HashMap<>(System.getenv());
+        environment.keySet().removeAll(OWN_SETTINGS);
+        environment.putAll(addedVariables(member));
+        return environment;
+    }
+
+    private Map<String, String> addedVariables(LocalProcess member) {
+        var added = new HashMap<String, String>();
+        if (member.isNode()) {
+            added.put("GANTRY_LOCAL_HOME", layout.home().toAbsolutePath().toString());
+        }
+        added.put("GANTRY_CLOCK_OFFSET_FILE", layout.clockOffset(member).toString());
+        return added;
+    }
+
+    /** Stops those of the members that run, all at once. */
+    public void stop(List<LocalProcess> members, Progress progress) {
+        List<LocalProcess> running = running(members);
+        if (running.isEmpty()) {
+            return;
+        }
+        List<ProcessId> processes =
+                running.stream().map(this::find).filter(Objects::nonNull).toList();
+        processes.forEach(ProcessId::terminate);
+        boolean stopped = awaitEnd(processes);
+        processes.forEach(ProcessId::kill);
+        awaitEnd(processes);
+        progress.done(Startup.names(running) + (stopped ? " stopped" : " killed, as they did not stop"));
+    }
+
+    private static boolean awaitEnd(List<ProcessId> processes) {
+        return Patience.await(STOP_TIMEOUT, () -> processes.stream().anyMatch(ProcessId::runs) ? null : "ended")
+                != null;
     }
 
     /** What a command begins with for a node, where that may be, to come before tasks. */

@@ -7,7 +7,6 @@ import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.client.WorkerKeys;
 import io.gantry.launcher.text.Failure;
-import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.journal.Journal;
 import java.io.IOException;
@@ -16,18 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Gives each worker of this machine a key of its own in place of the root key. */
 final class WorkerIdentities {
-    private static final int LEVEL = 2;
     private static final String HEADER = "# Made by \"gantry up\".\n";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Session session;
     private final Progress progress;
@@ -49,10 +44,6 @@ final class WorkerIdentities {
         if (workers.isEmpty()) {
             return workers;
         }
-        if (Patience.await(TIMEOUT, this::supportsKeys) != Support.YES) {
-            progress.done("workers get keys of their own at the first \"gantry up\" after all nodes are upgraded");
-            return workers;
-        }
         List<WorkerKeys.Key> known = new WorkerKeys(session.api()).list();
         var valid = new ArrayList<LocalProcess>();
         for (LocalProcess worker : workers) {
@@ -69,26 +60,6 @@ final class WorkerIdentities {
                 && new WorkerKeys(session.api())
                         .list().stream()
                                 .anyMatch(key -> key.revoked() && key.id().equals(own.accessKey()));
-    }
-
-    private enum Support {
-        YES,
-        NO
-    }
-
-    /** Null while the leader has yet to raise the feature level. */
-    private @Nullable Support supportsKeys() {
-        Support support = null;
-        for (LocalProcess node : session.installation().controlPlane()) {
-            NodeStatus status = session.pages().status(node);
-            if (status != null && Objects.requireNonNullElse(status.knownLevel(), 0) < LEVEL) {
-                return Support.NO;
-            }
-            if (status != null && Objects.requireNonNullElse(status.level(), 0) >= LEVEL) {
-                support = Support.YES;
-            }
-        }
-        return support;
     }
 
     private boolean provide(LocalProcess worker, List<WorkerKeys.Key> known) {

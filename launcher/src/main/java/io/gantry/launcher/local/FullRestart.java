@@ -1,0 +1,53 @@
+package io.gantry.launcher.local;
+
+import io.gantry.common.config.Settings;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Progress;
+import java.util.List;
+
+/**
+ * Upgrades an installation whose nodes are too old to run beside this release: stops all processes, but no task, and
+ * then starts them all.
+ */
+public final class FullRestart {
+    /** The feature level of the oldest release that runs beside this one. */
+    private static final int MIN_KNOWN_LEVEL = 4;
+
+    private FullRestart() {}
+
+    public static boolean isNeeded(Session session) {
+        return !outdatedNodes(session).isEmpty();
+    }
+
+    /** Fails if a process of this release could not work with the running nodes. */
+    public static void requireNotNeeded(Session session) {
+        List<LocalProcess> outdated = outdatedNodes(session);
+        if (!outdated.isEmpty()) {
+            throw new Failure(
+                    "Release 0.3.0 or earlier runs on %s, and cannot work beside this release. Run \"gantry restart\" without a name: it stops all processes and starts them again, and tasks keep running."
+                            .formatted(Startup.names(outdated)));
+        }
+    }
+
+    private static List<LocalProcess> outdatedNodes(Session session) {
+        return session.supervisor().running(session.installation().controlPlane()).stream()
+                .filter(node -> session.pages().status(node) instanceof NodeStatus status
+                        && status.knownLevel() instanceof Integer level
+                        && level < MIN_KNOWN_LEVEL)
+                .toList();
+    }
+
+    public static void run(Session session, Progress progress) {
+        Installation installation = session.installation();
+        Supervisor supervisor = session.supervisor();
+        // Fenced tasks would stop while a wrong setting keeps the nodes down.
+        for (LocalProcess node : installation.controlPlane()) {
+            NodeSettings.read(Settings.of(installation.layout().config(node), supervisor.environment(node)));
+        }
+        installation.members().forEach(installation::saveConfig);
+        progress.done("the nodes are too old for a rolling restart, so all processes stop first; tasks keep running");
+        supervisor.stop(installation.workerMembers(), progress);
+        supervisor.stop(installation.controlPlane(), progress);
+        new Startup(session, progress).run();
+    }
+}
