@@ -113,8 +113,6 @@ final class FargateWorker {
     private void updateTargets(String frame) {
         if (frame.startsWith(WHOLE_NETWORK)) {
             targets = KeyedList.empty();
-        } else {
-            reports.enablePatches();
         }
         TARGET.matcher(frame).results().forEach(match -> {
             if (match.group(2) == null) {

@@ -106,7 +106,7 @@ final class FargateWorkers implements AutoCloseable {
     private Future<FargateWorker> connect(int worker) {
         int port = nodes.get(worker % nodes.size()).port();
         String id = ids.get(worker);
-        String path = "/acs/ws?agentVersion=1.0&containerInstanceArn=" + id + "&networkPatches=1";
+        String path = "/acs/ws?agentVersion=1.0&containerInstanceArn=" + id;
         var options =
                 new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI(path);
         ApiRequest.signature("GET", URI.create("http://127.0.0.1:" + port + path), Map.of(), new byte[0])

@@ -26,7 +26,6 @@ import io.gantry.launcher.host.EnvCommand;
 import io.gantry.launcher.host.InitCommand;
 import io.gantry.launcher.host.JoinCommand;
 import io.gantry.launcher.host.LeaveCommand;
-import io.gantry.launcher.host.PrepareRollbackCommand;
 import io.gantry.launcher.host.TokenCommand;
 import io.gantry.launcher.images.ImagesCommand;
 import io.gantry.launcher.lifecycle.DownCommand;
@@ -89,7 +88,6 @@ final class GantryCommand implements Runnable {
                     InitCommand.class,
                     JoinCommand.class,
                     LeaveCommand.class,
-                    PrepareRollbackCommand.class,
                     TokenCommand.class,
                     DnsRecordsCommand.class,
                     MembersCommand.class,

@@ -15,7 +15,6 @@ class JsonOptionTest {
     private static final Pattern EXEMPT = Pattern.compile(
             "env|completion|console|token|export|tls (ca|enable)|quickstart|up|down|restart|init|join|leave|exec"
                     + "|images engines|drain|interrupt|kill|recover|transfer-leadership|control-plane|worker|local-machine|chaos heal"
-                    + "|prepare-rollback"
                     + "|\\w+ (create|create-key|delete|revoke|add|remove|replace|save|restore|rotate-root|rotate-secrets)");
 
     @Test

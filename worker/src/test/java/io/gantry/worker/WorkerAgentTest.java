@@ -10,6 +10,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.patch.MergePatch;
 import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
@@ -277,7 +278,10 @@ final class WorkerAgentTest {
         try {
             try (FakeNode node = new FakeNode();
                     WorkerAgent _ = worker(node, 0, 0)) {
-                node.connection().writeTextMessage(AcsCodec.encode(message));
+                MergePatch whole = MergePatch.between(null, message);
+                node.connection()
+                        .writeTextMessage(AcsCodec.encode(new AcsMessage.GantryNetworkPatchMessage(
+                                1, true, whole.pieces().getFirst(), whole.digestChange(), 1)));
                 awaitTrue(() -> Files.exists(directory.resolve("data-plane/desired.json")));
             }
             new DataPlaneProcess(directory).stop();

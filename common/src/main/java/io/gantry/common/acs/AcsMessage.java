@@ -299,7 +299,7 @@ public sealed interface AcsMessage {
         /** Carries a TCP connection to the loopback of a managed task. The command is the port. */
         public static final String PORT = "port";
 
-        /** The attribute of workers that serve {@link #PORT}. */
+        /** The attribute by which nodes of release 0.4.0 know that a worker serves {@link #PORT}. */
         public static final String PORT_CAPABILITY = "gantry.capability.task-ports";
 
         /** The same order with an https URL. */
@@ -358,10 +358,7 @@ public sealed interface AcsMessage {
         public static final String CAPABILITY = "gantry.capability.lease";
     }
 
-    /**
-     * Gantry's extension, server to agent: the leases that these tasks have from now on. It follows a renewal. Workers
-     * of release 0.2.0 ignore it.
-     */
+    /** Gantry's extension, server to agent: the leases that these tasks have from now on. It follows a renewal. */
     record GantryTaskLeasesMessage(List<TaskLease> tasks) implements AcsMessage {
         public GantryTaskLeasesMessage {
             tasks = List.copyOf(tasks);
@@ -388,9 +385,9 @@ public sealed interface AcsMessage {
     }
 
     /**
-     * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker has tasks or balancer
-     * nodes, and of those nodes. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
-     * acknowledged. A worker that accepts patches gets it as {@link GantryNetworkPatchMessage}s.
+     * The full desired state of all VPCs in which the worker has tasks or balancer nodes, and of those nodes. Workers
+     * with the attribute {@link VpcNetwork#MODE_ATTRIBUTE} get it as {@link GantryNetworkPatchMessage}s, never as a
+     * frame of its own.
      *
      * @param challenges the responses to ACME's HTTP challenges, by token
      * @param sequence the number of the last command of the state that it was rendered from
@@ -413,11 +410,9 @@ public sealed interface AcsMessage {
         }
 
         public GantryNetworkMessage {
-            challenges = Objects.requireNonNullElse(challenges, Map.of());
             vpcs = KeyedList.immutable(vpcs);
             balancers = KeyedList.immutable(balancers);
             dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);
-            serviceConnect = Objects.requireNonNullElse(serviceConnect, List.of());
         }
 
         public GantryNetworkMessage withSequence(long changed) {
@@ -427,7 +422,7 @@ public sealed interface AcsMessage {
 
     /**
      * Gantry's extension, server to agent: one piece of a {@link MergePatch} of the {@link GantryNetworkMessage}, whose
-     * own sequence stays 0. It replaces that message for an agent that connects with {@link #PARAMETER}.
+     * own sequence stays 0. It is not acknowledged.
      *
      * @param number counts these messages of a session, from 1
      * @param reset whether the piece starts a whole state
@@ -439,8 +434,6 @@ public sealed interface AcsMessage {
             String piece,
             @Nullable Long digest,
             long sequence) implements AcsMessage {
-        public static final String PARAMETER = "networkPatches";
-
         public GantryNetworkPatchMessage {
             requireNonNull(piece, "piece");
         }
@@ -477,7 +470,7 @@ public sealed interface AcsMessage {
 
     /**
      * Gantry's extension, agent to server: a {@link MergePatch} of the session's last {@link GantryBalancerMessage} and
-     * its patches so far. Only a server that sends {@link GantryNetworkPatchMessage}s accepts it.
+     * its patches so far.
      */
     record GantryBalancerPatchMessage(List<String> pieces) implements AcsMessage {
         public GantryBalancerPatchMessage {
@@ -497,8 +490,7 @@ public sealed interface AcsMessage {
 
     /**
      * Gantry's extension, server to agent: all images that databases, caches, queues and functions need, which the
-     * worker must not remove. Only for workers of the Fargate pool; it is not acknowledged. Workers of release 0.3.0
-     * ignore it.
+     * worker must not remove. Only for workers of the Fargate pool; it is not acknowledged.
      */
     record GantryImagesMessage(List<String> images) implements AcsMessage {
         public GantryImagesMessage {

@@ -7,13 +7,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the status of a worker's balancer nodes in one session, as patches if the node accepts them. */
+/** Sends the status of a worker's balancer nodes in one session: whole at first, and then as patches. */
 public final class BalancerReportSender {
     /** A node compares only a whole status with its rows, which a late write of an earlier session may have changed. */
     private static final Duration MAX_WHOLE_AGE = Duration.ofMinutes(1);
 
     private final Consumer<AcsMessage> session;
-    private boolean patches;
     private @Nullable GantryBalancerMessage sent;
     private long wholeNanos;
 
@@ -21,13 +20,9 @@ public final class BalancerReportSender {
         this.session = session;
     }
 
-    public void enablePatches() {
-        patches = true;
-    }
-
     public void send(GantryBalancerMessage status, long nowNanos) {
         GantryBalancerMessage next = status.keyed();
-        if (!patches || sent == null || nowNanos - wholeNanos >= MAX_WHOLE_AGE.toNanos()) {
+        if (sent == null || nowNanos - wholeNanos >= MAX_WHOLE_AGE.toNanos()) {
             wholeNanos = nowNanos;
             session.accept(next);
         } else {

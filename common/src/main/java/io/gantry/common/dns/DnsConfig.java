@@ -2,7 +2,6 @@ package io.gantry.common.dns;
 
 import io.gantry.common.patch.KeyedList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The zones of one worker's name servers. Each zone is sent once, and referred to by its index.
@@ -27,10 +26,6 @@ public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> pub
 
     /** An address is healthy while one of its checks can open a TCP connection to the target's port. */
     public record Check(String address, String target, int port) {}
-
-    public DnsConfig {
-        checks = Objects.requireNonNullElse(checks, List.of());
-    }
 
     /** The zones of one name server, in the order of their names. */
     public List<Zone> select(List<Integer> indexes) {

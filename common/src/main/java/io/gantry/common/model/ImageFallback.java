@@ -20,7 +20,7 @@ public enum ImageFallback {
 
     /**
      * The task attribute whose value lists the containers. A worker sends it as the reason in a second entry for the
-     * container, which nodes of earlier releases ignore.
+     * container.
      */
     public String attribute() {
         return "gantry.cached-image." + name().toLowerCase(Locale.ROOT);

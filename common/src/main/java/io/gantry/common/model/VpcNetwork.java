@@ -2,7 +2,6 @@ package io.gantry.common.model;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +25,6 @@ public record VpcNetwork(
         @Nullable Encryption encryption,
         boolean foreign,
         List<Peering> peerings) {
-    /** An older control plane sends no balancers or peerings. */
-    public VpcNetwork {
-        balancers = Objects.requireNonNullElse(balancers, List.of());
-        peerings = Objects.requireNonNullElse(peerings, List.of());
-    }
-
     public VpcNetwork(String id, int vni, List<String> cidrs, List<Interface> interfaces, List<Group> groups) {
         this(id, vni, cidrs, interfaces, groups, List.of(), null, false, List.of());
     }

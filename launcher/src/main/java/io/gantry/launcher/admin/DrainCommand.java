@@ -172,13 +172,10 @@ public final class DrainCommand implements Callable<Integer> {
         return tasks == 0 ? List.of() : List.of("%d tasks are left.".formatted(tasks));
     }
 
-    /** Any other refusal, such as that of a node of an earlier release, must not end in "drained". */
+    /** Any other refusal must not end in "drained". */
     private static void requireDenial(ApiClient.RefusedException refused) {
         if (!refused.code().equals("AccessDeniedException")) {
-            throw new io.gantry.launcher.text.Failure(
-                    "The drain cannot be followed. If a node runs an earlier release, upgrade it first. "
-                            + refused.getMessage(),
-                    refused);
+            throw new io.gantry.launcher.text.Failure("The drain cannot be followed. " + refused.getMessage(), refused);
         }
     }
 

@@ -101,9 +101,9 @@ public final class TlsCommand {
     public static String warnings(Remote remote) {
         try {
             return warnings(status(remote));
-        } catch (ApiClient.RefusedException olderOrDenied) {
+        } catch (ApiClient.RefusedException denied) {
             return "%nWarning: it is unknown whether the ports are protected: %s%n"
-                    .formatted(TerminalText.line(String.valueOf(olderOrDenied.getMessage())));
+                    .formatted(TerminalText.line(String.valueOf(denied.getMessage())));
         }
     }
 

@@ -63,7 +63,7 @@ public final class WaiversCommand implements Callable<Integer> {
         return waivers.isEmpty() ? "" : "\n" + table(waivers);
     }
 
-    /** The waivers; none if the caller is not the operator, or the node is of an earlier release. */
+    /** The waivers; none if the caller is not the operator. */
     public static JsonNode find(Remote operator) {
         try {
             return operator.api()

@@ -185,10 +185,7 @@ final class MachineChecks {
                     "the nodes show no findings to a worker of another account",
                     "ask the installation's operator for the output of \"gantry status\"");
         }
-        // Release 0.2.0 lacks the calls, and denies a worker's key all that it does not know.
-        return error.contains("There is no call") || error.contains("gantry:OwnFindings")
-                ? HostCheck.NODES.warning("the node's release does not collect findings", "upgrade the nodes")
-                : HostCheck.NODES.error("cannot ask a node: " + error, remedy);
+        return HostCheck.NODES.error("cannot ask a node: " + error, remedy);
     }
 
     private void add(List<Finding> found, HostCheck... checks) {

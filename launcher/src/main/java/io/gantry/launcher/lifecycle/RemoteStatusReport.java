@@ -88,7 +88,7 @@ final class RemoteStatusReport {
     private static List<Diagnosis.Entry> diagnose(Remote operator) {
         try {
             return NodeDiagnosis.ask(operator.api(), "findings", null).findings();
-        } catch (ApiClient.RefusedException | Failure olderReleaseOrAmongTheWarnings) {
+        } catch (ApiClient.RefusedException | Failure amongTheWarnings) {
             return List.of();
         }
     }
@@ -101,7 +101,7 @@ final class RemoteStatusReport {
                     .valueStream()
                     .map(line -> TerminalText.line("Warning: " + line.asString("")) + '\n')
                     .collect(Collectors.joining());
-        } catch (ApiClient.RefusedException olderRelease) {
+        } catch (ApiClient.RefusedException denied) {
             return "";
         } catch (Failure failed) {
             return TerminalText.line("Warning: " + failed.getMessage()) + '\n';

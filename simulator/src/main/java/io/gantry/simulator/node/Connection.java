@@ -163,11 +163,6 @@ final class Connection implements Socket {
         }
 
         @Override
-        public boolean acceptsNetworkPatches() {
-            return query().containsKey(AcsMessage.GantryNetworkPatchMessage.PARAMETER);
-        }
-
-        @Override
         public boolean writable() {
             return !closed;
         }

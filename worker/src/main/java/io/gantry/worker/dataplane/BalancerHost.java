@@ -280,18 +280,9 @@ public final class BalancerHost implements AutoCloseable {
         reports.accept(new GantryBalancerMessage(all));
     }
 
-    /** Leaves the process running, with a whole state that a worker of an older release can take over. */
+    /** Leaves the process running. */
     @Override
     public void close() {
         loop.close();
-        try {
-            StateFile<Desired> file = files().desiredFile();
-            Desired latest = file.read();
-            if (latest != null && file.wasLogged()) {
-                file.writeWhole(latest);
-            }
-        } catch (IOException failure) {
-            log.atWarn().addKeyValue("error", failure.toString()).log("whole desired state not written");
-        }
     }
 }

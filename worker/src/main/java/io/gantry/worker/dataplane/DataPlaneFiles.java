@@ -53,7 +53,6 @@ record DataPlaneFiles(Path directory) {
 
         Desired {
             shared = Objects.requireNonNullElse(shared, ServedAddresses.Desired.NOTHING);
-            nameServers = Objects.requireNonNullElse(nameServers, List.of());
             serviceConnect = Objects.requireNonNullElse(serviceConnect, ServedClients.Desired.NOTHING);
         }
 
@@ -69,14 +68,10 @@ record DataPlaneFiles(Path directory) {
     /**
      * What the data plane writes.
      *
-     * @param failingTasks those whose Service Connect proxy does not work; 0.2.0 names none
+     * @param failingTasks those whose Service Connect proxy does not work
      */
     record Status(List<BalancerNodeReport> nodes, List<String> failingTasks) {
         static final Status NONE = new Status(List.of(), List.of());
-
-        Status {
-            failingTasks = Objects.requireNonNullElse(failingTasks, List.of());
-        }
 
         /** The balancer nodes and tasks that this process fails to serve, although {@code old} serves them. */
         List<String> regressionsFrom(Status old) {

@@ -52,7 +52,6 @@ public final class DataPlaneMain {
     private Role role = Role.ALONE;
     private Desired desired = Desired.NOTHING;
     private @Nullable Status written;
-    private boolean writtenAsLog;
     private String lastFailure = "";
     private long interval = System.currentTimeMillis() / TrafficCounts.INTERVAL_MILLIS;
 
@@ -162,18 +161,11 @@ public final class DataPlaneMain {
         return wired.node().id() + (wired.node().address().isEmpty() ? " shared" : "");
     }
 
-    /** A worker that writes no log may be of a release that reads none. */
     private void writeStatus(Status status) throws IOException {
-        boolean asLog = desiredFile.wasLogged();
-        if (!status.equals(written) || asLog != writtenAsLog || !Files.exists(files.status())) {
-            if (asLog) {
-                statusFile.write(status);
-            } else {
-                statusFile.writeWhole(status);
-            }
+        if (!status.equals(written) || !Files.exists(files.status())) {
+            statusFile.write(status);
         }
         written = status;
-        writtenAsLog = asLog;
     }
 
     private void spoolTraffic() throws IOException, TimeoutException {

@@ -201,17 +201,6 @@ public final class DataPlaneProcess {
         stopAlone();
     }
 
-    /**
-     * Leaves only what every release understands: no process, so that a new one writes the tasks' rules again, and no
-     * stored networks, which would be outdated by the next upgrade. The worker must be stopped.
-     */
-    public void prepareRollback() throws IOException, InterruptedException {
-        stop();
-        Files.deleteIfExists(files.other().status());
-        Files.deleteIfExists(files.marker());
-        Files.deleteIfExists(files.networks());
-    }
-
     void stopAlone() throws IOException, InterruptedException {
         Files.deleteIfExists(files.desired());
         Files.deleteIfExists(files.desiredLog());

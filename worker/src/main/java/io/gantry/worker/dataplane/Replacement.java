@@ -38,10 +38,7 @@ final class Replacement {
     private boolean needsSuccessor;
 
     Replacement(DataPlaneProcess main) {
-        DataPlaneFiles files = main.files();
-        // Release 0.2.0 uses the main directory and ignores the marker, which a rollback may leave.
-        boolean isMain = files.isCurrent()
-                || (Files.exists(files.desired()) && !Files.exists(files.other().desired()));
+        boolean isMain = main.files().isCurrent();
         current = isMain ? main : main.other();
         previous = isMain ? main.other() : main;
     }

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 
-/** The desired states of a process that is being replaced; pure. They use only what release 0.2.0 understands. */
+/** The desired states of a process that is being replaced; pure. */
 final class Retirement {
     private Retirement() {}
 

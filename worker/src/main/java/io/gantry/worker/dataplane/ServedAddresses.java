@@ -48,11 +48,6 @@ final class ServedAddresses implements AutoCloseable {
      */
     record Desired(List<String> addresses, boolean redirects, Map<String, String> challenges) {
         static final Desired NOTHING = new Desired(List.of(), false, Map.of());
-
-        Desired {
-            addresses = Objects.requireNonNullElse(addresses, List.of());
-            challenges = Objects.requireNonNullElse(challenges, Map.of());
-        }
     }
 
     private final SharedPortServer server = new SharedPortServer(Transports::withServers);

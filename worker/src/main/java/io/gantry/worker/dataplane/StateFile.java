@@ -9,9 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a state between a worker and its data plane. A JSON file has a whole state, which every release reads. The
- * {@link PatchLog} beside it has the latest one. Its header is the version of the JSON file, so it counts only until
- * anything replaces that file.
+ * Passes a state between a worker and its data plane. A JSON file has a whole state. The {@link PatchLog} beside it has
+ * the latest one. Its header is the version of the JSON file, so it counts only until anything replaces that file.
  */
 final class StateFile<T extends Record> {
     private final Path file;
@@ -35,14 +34,14 @@ final class StateFile<T extends Record> {
         reader = new PatchLog.Reader<>(log, type);
     }
 
-    /** For a reader of any release. */
+    /** Replaces the JSON file, whose version a {@link Replacement} watches. */
     void writeWhole(T state) throws IOException {
         PrivateDirectory.ensure(file.resolveSibling(".").normalize());
         DataPlaneFiles.write(file, state);
         Files.deleteIfExists(log);
     }
 
-    /** For a reader of this release. */
+    /** Appends the change to the log if it can. */
     void write(T state) throws IOException {
         Object next = outline.apply(state);
         if (!next.equals(writtenOutline)
@@ -69,10 +68,5 @@ final class StateFile<T extends Record> {
             wholeVersion = version;
         }
         return whole;
-    }
-
-    /** Whether the last {@link #read} found a log, whose writer can also read one. */
-    boolean wasLogged() {
-        return whole == null;
     }
 }

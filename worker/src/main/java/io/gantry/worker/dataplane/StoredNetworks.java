@@ -1,13 +1,12 @@
 package io.gantry.worker.dataplane;
 
-import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.PatchLog;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.worker.migration.NetworksFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,13 +52,13 @@ final class StoredNetworks {
     }
 
     /**
-     * Null if there is none of this boot, or if it lacks one of the running {@code awsvpc} tasks: an older release,
-     * which does not write the file, has then run in between.
+     * Null if there is none of this boot, or if it lacks one of the running {@code awsvpc} tasks, which it would
+     * disconnect.
      */
     @Nullable GantryNetworkMessage read(Set<String> taskIds) {
         try {
             GantryNetworkMessage message = new PatchLog.Reader<>(file, GantryNetworkMessage.class).read(bootId);
-            message = message == null ? readWholeMessage() : message;
+            message = message == null ? NetworksFile.read(file, bootId) : message;
             return message != null && tasksOf(message).containsAll(taskIds) ? message : null;
         } catch (NoSuchFileException none) {
             return null;
@@ -67,16 +66,6 @@ final class StoredNetworks {
             log.atWarn().addKeyValue("path", file).log("stored networks cannot be read, ignored");
             return null;
         }
-    }
-
-    /** The form of release 0.3.0. */
-    private @Nullable GantryNetworkMessage readWholeMessage() throws IOException {
-        String[] lines = Files.readString(file).split("\n", 2);
-        return lines.length == 2
-                        && lines[0].equals(bootId)
-                        && AcsCodec.decode(lines[1]) instanceof GantryNetworkMessage message
-                ? message
-                : null;
     }
 
     private static Set<String> tasksOf(GantryNetworkMessage message) {

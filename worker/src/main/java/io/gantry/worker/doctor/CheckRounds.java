@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repeats a worker's checks, and reports the confirmed results to its node. The node's answer has the probes and the
- * time; a node of release 0.2.0 does not answer.
+ * time.
  */
 public final class CheckRounds implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckRounds.class);

@@ -110,7 +110,7 @@ final class InstallationImages {
                 .toList();
     }
 
-    /** A node of an earlier release has no registry, and may answer in any format. */
+    /** A proxy in front of the nodes may answer in any format. */
     private static JsonNode json(AwsClient.Answer answer) {
         try {
             return AcsJson.mapper().readTree(answer.body());

@@ -87,8 +87,7 @@ final class HostRules {
         String from = "iifname \"" + uplink.device() + '"';
         String toHost = "services " + from + " ip daddr " + uplink.hostAddress();
         if (services.endpointPort() != 0) {
-            // The routers of release 0.2.0 use port 80 until their rules are replaced.
-            rules.add("%s tcp dport { 80, %d } dnat ip to 127.0.0.1:%d"
+            rules.add("%s tcp dport %d dnat ip to 127.0.0.1:%d"
                     .formatted(toHost, view.tunnel().port(), services.endpointPort()));
         }
         if (services.resolver() != null) {

@@ -42,7 +42,6 @@ record IndexedVpc(
 
     /** The index of a later version of the VPC. */
     IndexedVpc with(VpcNetwork next) {
-        // A node of release 0.3.0 sends plain lists.
         KeyedList<Interface> ids = next.interfaces() instanceof KeyedList<Interface> keyed
                 ? keyed
                 : KeyedList.of(next.interfaces(), Interface::id);

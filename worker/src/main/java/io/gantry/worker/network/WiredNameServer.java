@@ -3,7 +3,6 @@ package io.gantry.worker.network;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.dns.Zone;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +16,4 @@ public record WiredNameServer(
         int port,
         List<Zone> privateZones,
         List<Zone> publicZones,
-        List<DnsConfig.Check> checks) {
-    public WiredNameServer {
-        checks = Objects.requireNonNullElse(checks, List.of());
-    }
-}
+        List<DnsConfig.Check> checks) {}

@@ -49,6 +49,7 @@ final class AcsChannel implements Link.Handler {
     private NetworkPatchReceiver networks;
     private BalancerReportSender balancers = new BalancerReportSender(this::send);
     private boolean connectedOnce;
+    private boolean outdatedNodeReported;
     private volatile boolean open;
     private @Nullable String verificationId;
 
@@ -101,7 +102,8 @@ final class AcsChannel implements Link.Handler {
         parameters.put("clusterArn", parts.settings().cluster());
         parameters.put("containerInstanceArn", instance());
         parameters.put("dockerVersion", "DockerVersion: " + parts.settings().engineVersion());
-        parameters.put(AcsMessage.GantryNetworkPatchMessage.PARAMETER, "1");
+        // Nodes of release 0.4.0 send patches only to a worker that asks for them.
+        parameters.put("networkPatches", "1");
         parameters.put("protocolVersion", "2");
         parameters.put("sendCredentials", Boolean.toString(!connectedOnce));
         parameters.put("seqNum", "1");
@@ -115,6 +117,7 @@ final class AcsChannel implements Link.Handler {
     @Override
     public void opened() {
         connectedOnce = true;
+        outdatedNodeReported = false;
         networks = newNetworkReceiver();
         balancers = new BalancerReportSender(this::send);
         open = true;
@@ -159,6 +162,9 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.HeartbeatMessage heartbeat -> {
                 send(new AcsMessage.HeartbeatAckRequest(heartbeat.messageId()));
                 nodes.accept(heartbeat.gantryNodes());
+                if (heartbeat.gantryNodes().isEmpty()) {
+                    reportOutdatedNode();
+                }
             }
             case AcsMessage.PayloadMessage payload -> save(() -> payload(payload));
             case AcsMessage.TaskManifestMessage manifest -> manifest(manifest);
@@ -167,11 +173,8 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryStreamMessage order -> parts.tasks().openStream(order);
             case AcsMessage.GantryLeaseMessage lease -> leases.received(lease);
             case AcsMessage.GantryTaskLeasesMessage(var tasks) -> save(() -> updateLeases(tasks));
-            case AcsMessage.GantryNetworkMessage network -> parts.tasks().updateNetworks(network);
-            case AcsMessage.GantryNetworkPatchMessage patch -> {
-                balancers.enablePatches();
-                networks.received(patch);
-            }
+            case AcsMessage.GantryNetworkMessage _ -> reportOutdatedNode();
+            case AcsMessage.GantryNetworkPatchMessage patch -> networks.received(patch);
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
@@ -205,6 +208,17 @@ final class AcsChannel implements Link.Handler {
                 log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");
         }
         return true;
+    }
+
+    /**
+     * Nodes before 0.4.0 send whole networks, and those before 0.3.0 list no nodes. The session stays, for its leases.
+     */
+    private void reportOutdatedNode() {
+        if (!outdatedNodeReported) {
+            outdatedNodeReported = true;
+            log.error(
+                    "the node's release is 0.3.0 or earlier, which is too old for this worker: its tasks keep running, but its networks get no changes; stop all nodes, upgrade them and start them again");
+        }
     }
 
     private void updateLeases(List<AcsMessage.TaskLease> tasks) {

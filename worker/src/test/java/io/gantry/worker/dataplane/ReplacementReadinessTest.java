@@ -108,19 +108,6 @@ final class ReplacementReadinessTest {
     }
 
     @Test
-    void anUpgradeAfterARollbackBeginsAnew() throws Exception {
-        report(successor, HEALTHY);
-        Files.delete(successor.files().desired());
-
-        replacement = new Replacement(old);
-
-        assertThat(replacement.current().files()).isEqualTo(old.files());
-        assertThat(oldAfterReconcile().retired()).isFalse();
-        assertThat(replacement.current().files()).isEqualTo(successor.files());
-        assertThat(successor.files().status()).doesNotExist();
-    }
-
-    @Test
     void aFailingSuccessorMakesWayForTheNextBuild() throws Exception {
         run(successor, "faulty-build");
         report(successor, FAILED);

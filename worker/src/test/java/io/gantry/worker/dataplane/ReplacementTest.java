@@ -203,10 +203,10 @@ final class ReplacementTest {
 
     @Test
     @Tag("release")
-    void noRequestFailsWhileTwoBuildsTakeOverFromRelease020() throws Exception {
+    void noRequestFailsWhileTwoBuildsTakeOverFromRelease040() throws Exception {
         String tools = System.getenv()
                 .getOrDefault("GANTRY_TEST_TOOLS", System.getProperty("user.home") + "/.cache/gantry/test-tools");
-        Path jar = Path.of(tools, "release-0.2.0/distribution/lib/gantry-worker.jar");
+        Path jar = Path.of(tools, "release-0.4.0/distribution/lib/gantry-worker.jar");
         assertThat(jar).as("built by ./gantry test --suite release").isRegularFile();
         takeOverTwiceFrom(jar.toString());
     }

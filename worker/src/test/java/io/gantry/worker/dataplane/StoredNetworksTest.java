@@ -17,7 +17,7 @@ final class StoredNetworksTest {
     void onlyAFileOfThisBootWithAllRunningTasksIsUsed(@TempDir Path directory) {
         var attached = new VpcNetwork.Interface("eni-1", "one", "", "10.0.0.4", "10.0.0.0/24", null, true, List.of());
         var vpc = new VpcNetwork("vpc-1", 1, List.of("10.0.0.0/16"), List.of(attached), List.of(), List.of());
-        var message = new GantryNetworkMessage(List.of(vpc), List.of(), null, null, 7);
+        var message = new GantryNetworkMessage(List.of(vpc), List.of(), null, List.of(), 7);
         var stored = new StoredNetworks(directory.resolve("networks.json"), "first");
         stored.write(message);
 
@@ -28,7 +28,7 @@ final class StoredNetworksTest {
     }
 
     @Test
-    void theFileOfTheLastReleaseIsReadAndThenGetsOnlyChanges(@TempDir Path directory) throws IOException {
+    void theFileOfRelease030IsReadAndThenGetsOnlyChanges(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("networks.json"), """
                 boot
                 {"type":"GantryNetworkMessage","message":{"vpcs":[{"id":"vpc-1","vni":1}],"sequence":7}}""");

@@ -106,8 +106,7 @@ public record ControlPlaneConfig(
      * @param fencing which service tasks are fenced
      */
     public record Losses(Duration disconnectedAfter, long lostAfterMillis, Fencing fencing) {
-        public static final Losses DEFAULT =
-                new Losses(Duration.ofSeconds(15), 60_000, Fencing.AUTO);
+        public static final Losses DEFAULT = new Losses(Duration.ofSeconds(15), 60_000, Fencing.AUTO);
 
         private static final Duration MIN_DELAY = Duration.ofSeconds(5);
         private static final Duration MAX_DELAY = Duration.ofMinutes(10);

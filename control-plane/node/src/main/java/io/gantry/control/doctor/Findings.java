@@ -58,7 +58,7 @@ public final class Findings {
         machines.forEach(this::addPassed);
     }
 
-    /** A datagram is missing only if its sender says that it was sent; an older worker does not. */
+    /** A datagram is missing only if its sender says that it was sent. */
     private void addFailed(List<Machine> machines, Set<Probe> sent) {
         var sources = new LinkedHashMap<Destination, SortedSet<String>>();
         for (Machine machine : machines) {

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 public final class BlobPeers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Release 0.2.0 answers 400, also for a blob that it fails to read, which proves no loss. */
+    /** Any other failure proves no loss. */
     private static final int NO_SUCH_BLOB_STATUS = 410;
 
     private final PeerCalls calls;

@@ -121,12 +121,9 @@ public final class PeerCalls {
         };
     }
 
-    /**
-     * A node that has taken over another's address must not count as a second copy of a blob or key. Earlier releases
-     * name no recipient.
-     */
+    /** A node that has taken over another's address must not count as a second copy of a blob or key. */
     private void validateRecipient(JsonNode request) {
-        if (!request.path(RECIPIENT).asString(self).equals(self)) {
+        if (!request.path(RECIPIENT).asString("").equals(self)) {
             throw OperatorRefused.conflict("The call is not addressed to " + self + '.');
         }
     }

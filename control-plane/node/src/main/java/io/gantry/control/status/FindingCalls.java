@@ -160,7 +160,7 @@ public final class FindingCalls {
     private static @Nullable NodeAnswer await(CompletableFuture<byte[]> request) {
         try {
             return AcsJson.mapper().readValue(PeerClient.await(request, TIMEOUT), NodeAnswer.class);
-        } catch (IOException downOrOlderRelease) {
+        } catch (IOException down) {
             return null;
         }
     }

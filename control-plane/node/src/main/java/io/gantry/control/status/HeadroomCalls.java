@@ -49,7 +49,7 @@ public record HeadroomCalls(HeadroomReport report, PeerCalls peers) {
             return JsonMapper.shared()
                     .readValue(PeerClient.await(answer, TIMEOUT), Answer.class)
                     .warnings();
-        } catch (IOException downOrOlderRelease) {
+        } catch (IOException down) {
             return List.of();
         }
     }

@@ -53,9 +53,9 @@ class PeerCallsTest {
     }
 
     @Test
-    void aCallOfAnEarlierReleaseNeedsNoRecipient() {
-        assertThat(answerOf("n3", JsonMapper.shared().readTree("{\"id\": \"blob\"}")))
-                .isEqualTo("blob");
+    void aCallWithoutARecipientIsRefused() {
+        assertThatThrownBy(() -> answerOf("n3", JsonMapper.shared().readTree("{\"id\": \"blob\"}")))
+                .hasMessage("The call is not addressed to n3.");
     }
 
     private PeerCalls node(String id) {

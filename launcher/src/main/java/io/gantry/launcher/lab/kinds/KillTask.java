@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
 record KillTask(@Nullable String service, int count) implements Fault {
     private static final int MAX_COUNT = 100;
 
-    /** In the reason of an experiment on Amazon's agent or a worker of an earlier release. */
+    /** In the reason of an experiment on Amazon's agent. */
     private static final String INCAPABLE_WORKER = "cannot inject faults";
 
     static KillTask parse(Fields fields) {

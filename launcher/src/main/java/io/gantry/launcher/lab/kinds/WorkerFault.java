@@ -83,7 +83,7 @@ record WorkerFault(
     private void validate(ContainerInstance worker) {
         if (attribute(worker, GantryFaultMessage.WORKER_CAPABILITY).isEmpty()) {
             throw new Failure(
-                    "Worker %s does not allow this fault: its setting allow-worker-faults is off, it is Amazon's agent, or it is of an earlier release."
+                    "Worker %s does not allow this fault: its setting allow-worker-faults is off, or it is Amazon's agent."
                             .formatted(ShortText.name(worker)));
         }
         if (notice != null && !"ACTIVE".equals(worker.status())) {

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,24 +68,15 @@ public final class PulledImages {
     /** A repository has served an image to a {@link ImageAccess#reader}. */
     record Grant(String id, String repository, String reader) {}
 
-    /** Files of release 0.2.0 have only the images, and those of 0.3.0 also the grants. */
-    private record Content(
-            List<Entry> images,
-            @Nullable List<Grant> grants,
-            @Nullable List<String> refreshes,
-            @Nullable List<String> kept) {
-        private Content {
-            images = List.copyOf(images);
-        }
-    }
+    private record Content(List<Entry> images, List<Grant> grants, List<String> refreshes, List<String> kept) {}
 
     private void read(Path from) {
         try {
             Content content = AcsJson.mapper().readValue(Files.readAllBytes(from), Content.class);
             content.images().forEach(one -> byId.put(one.id(), one));
-            grants.addAll(Objects.requireNonNullElse(content.grants(), List.of()));
-            refreshes.addAll(Objects.requireNonNullElse(content.refreshes(), List.of()));
-            kept = Objects.requireNonNullElse(content.kept(), List.of());
+            grants.addAll(content.grants());
+            refreshes.addAll(content.refreshes());
+            kept = content.kept();
         } catch (IOException | JacksonException | NullPointerException damaged) {
             log.atWarn()
                     .setCause(damaged)

@@ -65,23 +65,16 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     private void opened(Connected connected, ServerWebSocket socket) {
         Context context = vertx.getOrCreateContext();
-        String query = String.valueOf(socket.query());
-        boolean own = query.contains("agentHash=gantry");
-        boolean patches = query.contains(AcsMessage.GantryNetworkPatchMessage.PARAMETER + "=1");
-        Channel channel = channels.open(
-                connected, new Socket(socket, context, own ? nodes : List::of, patches, new AtomicLong()));
+        boolean own = String.valueOf(socket.query()).contains("agentHash=gantry");
+        Channel channel =
+                channels.open(connected, new Socket(socket, context, own ? nodes : List::of, new AtomicLong()));
         AgentSockets.listen(socket, channel::received);
         socket.drainHandler(drained -> channel.drained());
         socket.closeHandler(closed -> channel.closed());
     }
 
     /** Vert.x takes frames from any thread, but orders only those of the socket's own. */
-    private record Socket(
-            ServerWebSocket socket,
-            Context context,
-            Supplier<List<String>> nodes,
-            boolean acceptsNetworkPatches,
-            AtomicLong queued)
+    private record Socket(ServerWebSocket socket, Context context, Supplier<List<String>> nodes, AtomicLong queued)
             implements Outbound {
 
         @Override

@@ -12,6 +12,9 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
+import io.gantry.control.services.ecs.core.command.SetImpairment;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -60,7 +63,11 @@ public final class CommandChannels {
     private CompletableFuture<Connected> connect(
             AccountRegion namespace, WorkerId worker, AgentVersion agent, String accessKeyId) {
         CommandLog own = replica.state().isHome(namespace) ? commands : commands.within(namespace);
-        return own.submit(new ConnectWorker(worker, node, agent))
+        Worker row = ClusterState.of(replica.state().in(namespace)).workers().get(worker);
+        SetImpairment impairment = OutdatedWorkers.before(worker, row, agent);
+        CompletableFuture<?> marked =
+                impairment == null ? CompletableFuture.completedFuture(null) : own.submit(impairment);
+        return marked.thenCompose(_ -> own.submit(new ConnectWorker(worker, node, agent)))
                 .thenCompose(committed -> replica.await(committed.index())
                         .thenApply(_ -> connected(namespace, worker, committed, accessKeyId)));
     }

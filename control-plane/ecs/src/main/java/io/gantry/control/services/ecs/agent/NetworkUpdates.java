@@ -10,9 +10,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends a worker the changes of its desired networks: as patches, or as whole messages if it is of an older release.
- */
+/** Sends a worker the changes of its desired networks, as patches. */
 final class NetworkUpdates {
     /** A state with so many more rows than the worker has is one of the {@link LargeTransfers}. */
     private static final int MAX_PROMPT_ROWS = 500;
@@ -43,19 +41,10 @@ final class NetworkUpdates {
         NetworkRenderer.Rendered rendered = renderer.render(root, states, row);
         GantryNetworkMessage desired = rendered.message();
         lacksKeys = rendered.lacksKeys();
-        boolean large = !allowLarge && rows(desired) > MAX_PROMPT_ROWS;
-        if (!agent.acceptsNetworkPatches()) {
-            if (sent == null || !renderer.patch(sent, desired).pieces().isEmpty()) {
-                if (large) {
-                    return false;
-                }
-                agent.send(desired.withSequence(root.sequence()));
-            }
-        } else if (large && (sent == null || rows(desired) - rows(sent) > MAX_PROMPT_ROWS)) {
+        if (!allowLarge && rows(desired) - (sent == null ? 0 : rows(sent)) > MAX_PROMPT_ROWS) {
             return false;
-        } else {
-            sendPatch(renderer.patch(sent, desired), root.sequence());
         }
+        sendPatch(renderer.patch(sent, desired), root.sequence());
         sent = desired;
         return true;
     }

@@ -15,11 +15,6 @@ public interface Outbound {
         return 0;
     }
 
-    /** Whether the agent understands {@link AcsMessage.GantryNetworkPatchMessage}. */
-    default boolean acceptsNetworkPatches() {
-        return false;
-    }
-
     /** Drops the connection; the agent comes back by itself. */
     void close(String reason);
 }

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One agent's connection to this node. It remembers what it has sent, and sends the difference whenever the state may
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * resends whatever the agent has not reported back.
  */
 public final class WorkerSession {
+    private static final Logger log = LoggerFactory.getLogger(WorkerSession.class);
+
     /** Agents drop a connection after 60 s without a message. */
     static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
@@ -98,6 +102,7 @@ public final class WorkerSession {
     void open() {
         resetSilence();
         sendHeartbeat();
+        reportRefusal();
         if (leased()) {
             agent.send(new GantryLeaseMessage(0));
         }
@@ -105,6 +110,22 @@ public final class WorkerSession {
         reconcile();
         sendManifest();
         context.timers().after(RESYNC_INTERVAL, this::resync);
+    }
+
+    private void reportRefusal() {
+        Worker row = row();
+        String refusal = row == null ? null : OutdatedWorkers.refusal(row.agent());
+        if (refusal != null) {
+            log.atError()
+                    .addKeyValue("worker", worker)
+                    .addKeyValue("reason", refusal)
+                    .log("worker refused");
+            agent.send(new AcsMessage.ErrorMessage(AcsMessage.ErrorKind.INVALID_INSTANCE, refusal));
+        }
+    }
+
+    private @Nullable Worker row() {
+        return ClusterState.of(context.replica().state()).workers().get(worker);
     }
 
     private void sendHeartbeat() {
@@ -146,7 +167,7 @@ public final class WorkerSession {
 
     /** Whether the agent holds leases, and sends heartbeats to renew them. */
     private boolean leased() {
-        Worker row = ClusterState.of(context.replica().state()).workers().get(worker);
+        Worker row = row();
         return row != null && row.leased();
     }
 
@@ -164,7 +185,7 @@ public final class WorkerSession {
     }
 
     private void grant(long number) {
-        Worker row = ClusterState.of(context.replica().state()).workers().get(worker);
+        Worker row = row();
         if (!closed && row != null && row.connected() && row.session() == session) {
             agent.send(new GantryLeaseMessage(number));
             leases.send();
@@ -234,11 +255,16 @@ public final class WorkerSession {
         if (!applied || !agent.writable() || context.transfers().contains(this)) {
             return;
         }
+        WorkerStates states = WorkerStates.of(state.state(), worker);
+        if (OutdatedWorkers.includes(row)) {
+            // Its tasks can still be stopped, and their credentials are renewed.
+            delivery.deliver(state, states);
+            return;
+        }
         AcsMessage ordered = faults.next(root, row);
         if (ordered != null) {
             agent.send(ordered);
         }
-        WorkerStates states = WorkerStates.of(state.state(), worker);
         // Before the payloads, so that a task's rules are in place when it starts.
         if (!networks.send(root, states, row, allowLarge)) {
             context.transfers().add(this);

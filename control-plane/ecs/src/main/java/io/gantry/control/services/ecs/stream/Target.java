@@ -145,8 +145,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         if (!worker.attributes().containsKey(GantryStreamMessage.CAPABILITY)) {
             throw StreamRefused.conflict(
                     "WorkerTooOldException",
-                    "The agent of the worker %s does not carry streams: it is Amazon's, or an older one of Gantry."
-                            .formatted(worker.id()));
+                    "The agent of the worker %s is Amazon's, which does not carry streams.".formatted(worker.id()));
         }
         if (request.tty() && !worker.attributes().containsKey(GantryStreamMessage.TTY_CAPABILITY)) {
             throw StreamRefused.conflict(

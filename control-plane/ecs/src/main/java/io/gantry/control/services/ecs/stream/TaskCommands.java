@@ -1,12 +1,10 @@
 package io.gantry.control.services.ecs.stream;
 
-import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.stream.Channel;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocket;
 import java.io.IOException;
@@ -26,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** Runs commands in the only container of a task, and reads its log, for Gantry's own services. */
 public final class TaskCommands {
     private static final int MAX_OUTPUT_BYTES = 1 << 20;
-
-    /** Connects its input and output to the port in $0, on a worker of an earlier release. */
-    private static final String RELAY =
-            "exec 3<>/dev/tcp/127.0.0.1/$0 || exit; cat <&3 & cat <&0 >&3 & wait -n; kill $(jobs -p)";
 
     private final Map<TaskId, CompletableFuture<TaskChannel>> channels = new ConcurrentHashMap<>();
     private volatile @Nullable Streams streams;
@@ -119,16 +113,12 @@ public final class TaskCommands {
      *
      * @param wanted a read fails soon after this has become false
      */
-    public Socket connect(AccountRegion region, Task task, Worker worker, int port, BooleanSupplier wanted)
-            throws IOException {
+    public Socket connect(AccountRegion region, Task task, int port, BooleanSupplier wanted) throws IOException {
         Streams bound = streams;
         if (bound == null) {
             throw new IOException("The node is starting.");
         }
-        StreamRequest request = worker.attributes().containsKey(AcsMessage.GantryStreamMessage.PORT_CAPABILITY)
-                ? streamRequest(StreamRequest.Kind.PORT, task, List.of(Integer.toString(port)), null)
-                : streamRequest(
-                        StreamRequest.Kind.EXEC, task, List.of("bash", "-c", RELAY, Integer.toString(port)), null);
+        StreamRequest request = streamRequest(StreamRequest.Kind.PORT, task, List.of(Integer.toString(port)), null);
         try {
             return TaskSocket.over(
                     bound.call(request, region), () -> bound.isAlive(region, task.id()) && wanted.getAsBoolean());

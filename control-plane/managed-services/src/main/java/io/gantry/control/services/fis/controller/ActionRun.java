@@ -128,7 +128,7 @@ record ActionRun(RegionAccess access, ExperimentRow row, String name, long leade
         Worker worker = worker(arn);
         if (worker == null || !worker.attributes().containsKey(GantryFaultMessage.WORKER_CAPABILITY)) {
             throw new IllegalArgumentException(
-                    "The worker %s does not allow faults of the whole worker: its setting allow-worker-faults is off, or it is of an earlier release."
+                    "The worker %s does not allow faults of the whole worker: its setting allow-worker-faults is off, or it is Amazon's agent."
                             .formatted(arn));
         }
         if (type() == ActionType.INTERRUPT_WORKER && worker.status() != Worker.Status.ACTIVE) {
@@ -282,8 +282,7 @@ record ActionRun(RegionAccess access, ExperimentRow row, String name, long leade
         Worker worker = state.workers().get(planned.worker());
         if (task != null && (worker == null || !worker.attributes().containsKey(GantryFaultMessage.CAPABILITY))) {
             throw new IllegalArgumentException(
-                    "The worker %s cannot inject faults: it is Amazon's agent, or of an earlier release."
-                            .formatted(planned.worker()));
+                    "The worker %s cannot inject faults: it is Amazon's agent.".formatted(planned.worker()));
         }
         return new WorkerFaults.Row(
                 prefix() + (task == null ? planned.worker() : task.id()),

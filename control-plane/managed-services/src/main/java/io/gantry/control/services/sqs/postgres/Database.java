@@ -209,7 +209,7 @@ public final class Database {
             throws SQLException, IOException {
         String password = new FieldCipher(node, region)
                 .decrypt(passwords.master(), Passwords.BINDING, "The password of the queue engine");
-        Socket socket = tasks.connect(region, task, worker, StoreLifecycle.PORT, () -> {
+        Socket socket = tasks.connect(region, task, StoreLifecycle.PORT, () -> {
             ServerCopy primary = StoreLifecycle.primary(state(region), storeId);
             return primary != null && primary.number() == member;
         });

@@ -58,7 +58,7 @@ final class BalancerNodeReportsTest {
                 .containerInstance()
                 .containerInstanceArn();
         worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
-        connect(true);
+        connect();
         node.time.advance(Duration.ofSeconds(1));
         List<String> subnets = node.client(Ec2Client.builder()).describeSubnets().subnets().stream()
                 .map(Subnet::subnetId)
@@ -79,7 +79,7 @@ final class BalancerNodeReportsTest {
         return Attribute.builder().name(name).value(value).build();
     }
 
-    private void connect(boolean patches) {
+    private void connect() {
         node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
         session = node.logic
                 .ecs()
@@ -100,9 +100,6 @@ final class BalancerNodeReportsTest {
             sent.add(message);
             session.received(AcsCodec.decode(AcsCodec.encode(message)));
         });
-        if (patches) {
-            sender.enablePatches();
-        }
     }
 
     private void report(String error, Duration at) {
@@ -129,7 +126,7 @@ final class BalancerNodeReportsTest {
                 default -> targets.put(key, new TargetReport(key, false, "Target.Timeout", "Request timed out"));
             }
             if (random.nextInt(20) == 0) {
-                connect(random.nextInt(3) > 0);
+                connect();
             }
             String error = random.nextInt(10) == 0 ? "port in use" : null;
             report(error, Duration.ofSeconds(step));
@@ -156,13 +153,5 @@ final class BalancerNodeReportsTest {
         session.received(new GantryBalancerPatchMessage(List.of("{")));
         report(null, Duration.ofMinutes(1));
         assertThat(row().targets()).isEqualTo(targets);
-    }
-
-    @Test
-    void aNodeOfAnOlderReleaseGetsEachStatusWhole() {
-        connect(false);
-        report(null, Duration.ZERO);
-        report("port in use", Duration.ZERO);
-        assertThat(sent).hasSize(2).hasOnlyElementsOfType(GantryBalancerMessage.class);
     }
 }

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerConfig;
@@ -24,6 +25,8 @@ import software.amazon.awssdk.services.ecs.EcsClient;
 /** A session on a node that has not copied the encryption key yet. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class CertificateDeliveryTest implements Outbound, Keyring.Store {
+    private final NetworkPatchReceiver networks =
+            new NetworkPatchReceiver(network -> this.sent = network.balancers(), _ -> {});
     private final ElbFixture fixture = new ElbFixture();
     private final TestNode node = fixture.node;
     private List<EncryptionKey> keys = List.of();
@@ -79,8 +82,8 @@ final class CertificateDeliveryTest implements Outbound, Keyring.Store {
 
     @Override
     public void send(AcsMessage message) {
-        if (message instanceof AcsMessage.GantryNetworkMessage network) {
-            sent = network.balancers();
+        if (message instanceof AcsMessage.GantryNetworkPatchMessage patch) {
+            networks.received(patch);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.gantry.control.services.ecs.agent;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
@@ -50,12 +48,10 @@ final class FakeNetworkWorker {
     Runnable onSend = () -> {};
 
     private final TestNode node;
-    private final boolean patches;
     private final Set<String> running = new HashSet<>();
 
-    FakeNetworkWorker(TestNode node, int number, boolean patches) {
+    FakeNetworkWorker(TestNode node, int number) {
         this.node = node;
-        this.patches = patches;
         id = new WorkerId(7, number);
         var attributes = new HashMap<>(Map.of(
                 "gantry.fargate-pool",
@@ -130,12 +126,7 @@ final class FakeNetworkWorker {
             switch (AcsCodec.decode(frame)) {
                 case AcsMessage.PayloadMessage payload ->
                     node.time.run(() -> payload.tasks().forEach(FakeNetworkWorker.this::run));
-                case GantryNetworkMessage whole -> {
-                    assertThat(patches).isFalse();
-                    networks = whole;
-                }
                 case GantryNetworkPatchMessage patch -> {
-                    assertThat(patches).isTrue();
                     receivedChars += frame.length();
                     deliver(patch);
                 }
@@ -168,11 +159,6 @@ final class FakeNetworkWorker {
         @Override
         public long queuedBytes() {
             return queuedBytes;
-        }
-
-        @Override
-        public boolean acceptsNetworkPatches() {
-            return patches;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.Resources;
@@ -30,6 +31,8 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 
 /** A worker that runs tasks, hosts balancers and takes backups, of which every fifth fails. */
 public final class FakeStackWorker implements Outbound {
+    private final NetworkPatchReceiver networks =
+            new NetworkPatchReceiver(network -> this.balancers = network.balancers(), _ -> {});
     public static final String LOG_GROUP = "/ecs/web";
 
     /** The latest credentials of each running task's role. */
@@ -124,7 +127,7 @@ public final class FakeStackWorker implements Outbound {
                 case AcsMessage.IAMRoleCredentialsMessage renewed
                 when renewed.roleType().equals(AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION) ->
                     running.replace(renewed.taskArn(), renewed.roleCredentials());
-                case AcsMessage.GantryNetworkMessage network -> balancers = network.balancers();
+                case AcsMessage.GantryNetworkPatchMessage patch -> networks.received(patch);
                 case AcsMessage.GantryVolumeMessage volumes ->
                     session.received(new AcsMessage.GantryVolumeStatusMessage(
                             List.of(), volumes.jobs().stream().map(this::run).toList(), 0));

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
@@ -18,6 +19,8 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 
 final class ForeignVpcTest implements Outbound {
+    private final NetworkPatchReceiver networks =
+            new NetworkPatchReceiver(network -> this.sent = network.vpcs(), _ -> {});
     private final ElbFixture fixture = new ElbFixture();
     private final TestNode node = fixture.node;
     private List<VpcNetwork> sent = List.of();
@@ -72,8 +75,8 @@ final class ForeignVpcTest implements Outbound {
 
     @Override
     public void send(AcsMessage message) {
-        if (message instanceof AcsMessage.GantryNetworkMessage network) {
-            sent = network.vpcs();
+        if (message instanceof AcsMessage.GantryNetworkPatchMessage patch) {
+            networks.received(patch);
         }
     }
 

@@ -90,7 +90,7 @@ final class NetworkUpdatesTest {
                         .memory(16)
                         .portMappings(p -> p.name("web").containerPort(8080))));
         for (int i = 1; i <= 6; i++) {
-            workers.add(new FakeNetworkWorker(node, i, i != 2));
+            workers.add(new FakeNetworkWorker(node, i));
             workers.getLast().connect(nodes.get(i % 2));
         }
         balancer = fixture.balancer("web", "application");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
@@ -20,6 +21,8 @@ import software.amazon.awssdk.services.ecs.EcsClient;
 /** What a worker learns of a peer; each has a balancer node and a task in one VPC. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class TunnelKeysTest implements Outbound {
+    private final NetworkPatchReceiver networks = new NetworkPatchReceiver(
+            network -> network.vpcs().stream().findFirst().ifPresent(vpc -> this.sent = vpc), _ -> {});
     private static final String OWN = "192.0.2.1:8703";
     private static final String PEER = "192.0.2.2:8703";
 
@@ -169,9 +172,8 @@ final class TunnelKeysTest implements Outbound {
 
     @Override
     public void send(AcsMessage message) {
-        if (message instanceof AcsMessage.GantryNetworkMessage network
-                && !network.vpcs().isEmpty()) {
-            sent = network.vpcs().getFirst();
+        if (message instanceof AcsMessage.GantryNetworkPatchMessage patch) {
+            networks.received(patch);
         }
     }
 

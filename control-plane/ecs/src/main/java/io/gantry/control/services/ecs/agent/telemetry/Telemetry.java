@@ -19,6 +19,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.services.ecs.agent.OutdatedWorkers;
 import io.gantry.control.services.ecs.agent.WorkerSession;
 import io.gantry.control.services.ecs.agent.WorkerStates;
 import io.gantry.control.services.ecs.api.common.Observations;
@@ -112,7 +113,10 @@ public final class Telemetry {
             }
             case PublishInstanceStatusRequest status -> {
                 MachineHealth health = InstanceStatuses.health(status.statuses(), clock.nowMillis());
-                impairments.report(replica.state(), from.namespace(), from.worker(), health);
+                ClusterState region = ClusterState.of(replica.state().in(from.namespace()));
+                if (!OutdatedWorkers.includes(region.workers().get(from.worker()))) {
+                    impairments.report(replica.state(), from.namespace(), from.worker(), health);
+                }
                 live.health(from.worker(), health);
                 yield new AckPublishInstanceStatus("ok");
             }
