@@ -1,6 +1,7 @@
 package io.gantry.launcher.local;
 
 import io.gantry.common.config.Settings;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import java.util.List;
@@ -10,9 +11,6 @@ import java.util.List;
  * then starts them all.
  */
 public final class FullRestart {
-    /** The feature level of the oldest release that runs beside this one. */
-    private static final int MIN_KNOWN_LEVEL = 4;
-
     private FullRestart() {}
 
     public static boolean isNeeded(Session session) {
@@ -24,8 +22,8 @@ public final class FullRestart {
         List<LocalProcess> outdated = outdatedNodes(session);
         if (!outdated.isEmpty()) {
             throw new Failure(
-                    "Release 0.3.0 or earlier runs on %s, and cannot work beside this release. Run \"gantry restart\" without a name: it stops all processes and starts them again, and tasks keep running."
-                            .formatted(Startup.names(outdated)));
+                    "A release before %s runs on %s, and cannot work beside this release. Run \"gantry restart\" without a name: it stops all processes and starts them again, and tasks keep running."
+                            .formatted(FeatureLevel.MINIMUM.release(), Startup.names(outdated)));
         }
     }
 
@@ -33,7 +31,7 @@ public final class FullRestart {
         return session.supervisor().running(session.installation().controlPlane()).stream()
                 .filter(node -> session.pages().status(node) instanceof NodeStatus status
                         && status.knownLevel() instanceof Integer level
-                        && level < MIN_KNOWN_LEVEL)
+                        && !FeatureLevel.MINIMUM.isIn(level))
                 .toList();
     }
 

@@ -137,6 +137,9 @@ public final class AgentSockets {
             if (state.realm() == null) {
                 throw new UpgradeRefused(503, "ServerException", "The installation has not been founded yet.");
             }
+            if (state.state().awaitsMinimumLevel()) {
+                throw new UpgradeRefused(503, "ServerException", "The feature level has not been raised yet.");
+            }
             return Callers.namespace(state.state(), agent);
         });
     }
