@@ -18,25 +18,27 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Stores resources, keys, events and audit records with release 0.1.0, and verifies them later. */
+/** Stores resources, keys, events and audit records with an old release, and verifies them later. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class UpgradeData {
-    /** Two each of "hello" and "agent", one each of the other services, and a standalone one. */
-    static final int TASKS = 8;
-
     private static final String OTHER_ACCOUNT = "123456789012";
     private static final String OTHER_REGION = "eu-west-1";
     private static final int MAX_SNAPSHOT_WRITES = 5_000;
 
     private final UpgradeInstallation site;
+
+    /** Null for release 0.1.0, which has only ECS. */
+    private final UpgradeServices others;
+
     private final AwsCredentials otherKey;
     private final List<String> acknowledged = new ArrayList<>();
     private List<Object> resources;
     private List<JsonNode> history;
 
     /** With {@code withSnapshot}, the nodes have a Raft snapshot and later entries; else only a log. */
-    UpgradeData(UpgradeInstallation site, boolean withSnapshot) throws Exception {
+    UpgradeData(UpgradeInstallation site, String release, boolean withSnapshot) throws Exception {
         this.site = site;
+        others = release.equals("0.1.0") ? null : new UpgradeServices(site, release);
         otherKey = UpgradeInstallation.key(site.old("keys", "create", "--account", OTHER_ACCOUNT));
         EcsClient ecs = site.ecs("n1");
         TaskDefinition sample =
@@ -49,7 +51,9 @@ final class UpgradeData {
         ecs.createService(
                 r -> r.serviceName("api").taskDefinition("api").desiredCount(1).tags(tag("tier", "back")));
         ecs.createService(r -> r.serviceName("agent").taskDefinition("hello").schedulingStrategy("DAEMON"));
-        createFargateServices(ecs, sample);
+        if (others == null) {
+            createFargateServices(ecs, sample);
+        }
         String tagged = ecs.createCluster(r -> r.clusterName("tagged").tags(tag("key0", "first")))
                 .cluster()
                 .clusterArn();
@@ -61,6 +65,11 @@ final class UpgradeData {
         ecs.putAccountSettingDefault(r -> r.name("containerInsights").value("enabled"));
         otherAccount("n2").createCluster(r -> r.clusterName("theirs").tags(tag("owner", "other")));
         otherRegion("n3").createCluster(r -> r.clusterName("abroad"));
+    }
+
+    /** Two each of "hello" and "agent", one each of the other services, and a standalone one. */
+    int tasks() {
+        return others == null ? 8 : 6;
     }
 
     /** Release 0.1.0 had no awsvpc: these use the bridge, and the Express service has no balancer. */
@@ -122,7 +131,7 @@ final class UpgradeData {
         return site.client(EcsClient.builder(), node, OTHER_REGION, site.rootKey());
     }
 
-    /** Records what release 0.1.0 reports. */
+    /** Records what the old release reports. */
     void record() throws Exception {
         resources = resources("n1");
         history = history(site::old);
@@ -186,14 +195,13 @@ final class UpgradeData {
                 .describeClusters(r -> r.clusters("abroad"))
                 .clusters()
                 .getFirst());
+        if (others != null) {
+            found.addAll(others.read(node));
+        }
         return found;
     }
 
-    private interface Launcher {
-        String run(String... arguments) throws Exception;
-    }
-
-    private static List<JsonNode> history(Launcher gantry) throws Exception {
+    private static List<JsonNode> history(UpgradeInstallation.Launcher gantry) throws Exception {
         String lines = gantry.run("events", "--json") + gantry.run("audit", "--json", "--event-name", "CreateService");
         return lines.lines().map(JsonMapper.shared()::readTree).toList();
     }

@@ -1,23 +1,24 @@
 package io.gantry.system;
 
+import java.util.concurrent.Executors;
 import static io.gantry.system.UpgradeInstallation.NODES;
 import static io.gantry.system.UpgradeInstallation.REGION;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -26,222 +27,187 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
-import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Upgrades installations of the real releases 0.1.0 and 0.2.0, one process at a time, as deploy/README.md says. */
+/**
+ * Upgrades installations of the real releases that cannot run beside this one, and checks that their processes and
+ * those of this release refuse each other.
+ */
 @Tag("release")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
-final class UpgradeIT {
+final class UpgradeIT extends BalancedSite {
     /** Longer than a lease, after which a guard ends the tasks of a worker that has not renewed it. */
-    private static final Duration LEASE_EXPIRY = Duration.ofSeconds(60);
-
-    private static final int MAX_TRANSFERS = 5;
+    private static final Duration LEASE_EXPIRY = Duration.ofSeconds(62);
 
     private UpgradeInstallation site;
     private UpgradeData data;
     private UpgradeTasks tasks;
 
-    @Test
-    void upgradesOneProcessAtATimeOnDocker() throws Exception {
-        try (var installation = new UpgradeInstallation("0.1.0")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
+    void restartKeepsResourcesAndTasks(String release) throws Exception {
+        boolean first = release.equals("0.1.0");
+        try (var installation = new UpgradeInstallation(release)) {
             site = installation;
             site.quickstartOldRelease("docker");
-            data = new UpgradeData(site, false);
-            try (var running = new UpgradeTasks(site.ecs("n1"), true, UpgradeData.TASKS)) {
+            ecs = site.ecs("n1");
+            data = new UpgradeData(site, release, false);
+            List<String> balanced = first ? List.of() : createBalancedService();
+            try (var running = new UpgradeTasks(ecs, true, data.tasks())) {
                 tasks = running;
                 data.record();
-                verify("release 0.1.0");
-                upgradeNodes();
-                upgradeWorkers();
-                data.verifyHistory();
-                execInOldTask();
+                verifyRefusalsBesideOldNodes();
+                verifyNewWorkerBesideOldNodes();
+
+                System.out.print(site.current("restart"));
+
+                verifyData();
+                tasks.verify(ecs);
+                verifyTaskRole();
+                String api = tasks.ofGroup("service:api").taskArn();
+                assertThat(site.current("exec", api, "--", "/bin/busybox", "echo", "inside"))
+                        .contains("inside");
+                runShortTasks();
+                tasks.verify(ecs);
             }
-            for (String service : List.of("api", "serverless", "express")) {
-                redeploy(service);
+            if (first) {
+                assertThat(site.current("workers", "keys")).contains("w1", "w2");
+                List.of("api", "serverless", "express").forEach(this::redeploy);
+                quickstartAgain();
+                runFargateTaskWithLogs();
+            } else {
+                assertThat(get()).isEqualTo("one");
+                assertThat(ecs.listTasks(r -> r.cluster(NAME)).taskArns()).hasSameElementsAs(balanced);
+                ecs.updateService(r -> r.cluster(NAME).service(NAME).taskDefinition(register("two")));
+                Await.PROCESSES.value("a new task behind the balancer", this::get, "two"::equals);
             }
-            String url = quickstartAgain();
-            runFargateTaskWithLogs();
-            restartInstallation(url);
         }
     }
 
     @Test
-    void restartUpgradesProcessTasksAndARaftSnapshot() throws Exception {
+    void upAfterDownOpensARaftSnapshot() throws Exception {
         try (var installation = new UpgradeInstallation("0.1.0")) {
             site = installation;
             site.quickstartOldRelease("process");
-            data = new UpgradeData(site, true);
-            try (var running = new UpgradeTasks(site.ecs("n1"), false, UpgradeData.TASKS)) {
-                tasks = running;
-                data.record();
-                site.current("restart");
-                awaitCurrentLevel();
-                writeUnder("n2");
-                verifyUpgradedWorkers();
-                data.verifyHistory();
-                execInOldTask();
+            data = new UpgradeData(site, "0.1.0", true);
+            data.record();
+
+            site.old("down");
+            site.current("up");
+
+            verifyData();
+            // The services' tasks start again, unlike the standalone one.
+            try (var running = new UpgradeTasks(site.ecs("n1"), false, data.tasks() - 1)) {
+                running.verify(site.ecs("n2"));
             }
-            redeploy("api");
         }
     }
 
-    @Test
-    void tasksOfRelease020KeepRunningAndThenOutliveTheControlPlane() throws Exception {
-        try (var installation = new UpgradeInstallation("0.2.0")) {
+    /** Release 0.1.0 fences the tasks of all services, and 0.3.0 those of the service "single". */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0", "0.3.0"})
+    void anOldWorkerIsRefusedAndKeepsItsTasks(String release) throws Exception {
+        try (var installation = new UpgradeInstallation(release)) {
             site = installation;
             site.quickstartOldRelease("docker");
-            site.ecs("n1")
-                    .createService(r -> r.serviceName("single")
-                            .taskDefinition("hello")
-                            .desiredCount(1)
-                            .deploymentConfiguration(
-                                    d -> d.minimumHealthyPercent(0).maximumPercent(100)));
-            Task single;
-            try (var all = new UpgradeTasks(site.ecs("n1"), true, 3)) {
-                single = all.ofGroup("service:single");
-                // One worker is upgraded before the last node, and the other after the level has
-                // risen.
-                for (String member : List.of("n1", "w1", "n2", "n3")) {
-                    assertThat(NODES).allMatch(node -> level(node) == 2);
-                    site.current("restart", member);
-                    all.verify(site.ecs("n1"));
-                }
-                awaitCurrentLevel();
-                site.current("restart", "w2");
-                Await.PROCESSES.until("only the single task to have a lease", () -> guardedContainers() == 1);
-                all.verify(site.ecs("n1"));
-            }
-            verifyOutageStopsOnly(single);
-        }
-    }
+            ecs = site.ecs("n1");
+            ecs.createService(r -> r.serviceName("single")
+                    .taskDefinition("hello")
+                    .desiredCount(1)
+                    .deploymentConfiguration(d -> d.minimumHealthyPercent(0).maximumPercent(100)));
+            try (var running = new UpgradeTasks(ecs, true, 3)) {
+                upgradeOnlyNodes();
+                Instant upgraded = Instant.now();
 
-    private long guardedContainers() {
-        return Stream.of("w1", "w2")
-                .map(worker ->
-                        site.home().resolve("data/" + worker + "/fence/tasks").toFile())
-                .mapToLong(directory -> Objects.requireNonNull(directory.list()).length)
-                .sum();
-    }
+                String refusal =
+                        "the worker's release %s is too old for the nodes. Install their release".formatted(release);
+                Await.PROCESSES.until(
+                        "the refusal in the worker's log",
+                        () -> site.current("logs", "w1").contains(refusal));
+                assertThat(site.current("logs", "n1", "n2", "n3", "--lines", "1000"))
+                        .contains(refusal);
+                Await.PROCESSES.until("the end of a lease", () -> Instant.now().isAfter(upgraded.plus(LEASE_EXPIRY)));
+                running.verify(ecs);
+                String status = site.current("status");
+                System.out.print(status);
+                assertThat(status.lines().filter(line -> line.contains(refusal)))
+                        .hasSize(2);
+                assertThat(ecs.runTask(r -> r.taskDefinition("hello")).tasks()).isEmpty();
 
-    private void verifyOutageStopsOnly(Task fenced) throws Exception {
-        try (var others =
-                new UpgradeTasks(site.ecs("n1"), true, 2, task -> !task.group().equals(fenced.group()))) {
-            site.current("kill", "n1", "n2", "n3");
-            Instant killed = Instant.now();
-            Await.PROCESSES.until("all leases to expire", () -> Instant.now().isAfter(killed.plus(LEASE_EXPIRY)));
-            assertThat(UpgradeTasks.get(fenced)).doesNotStartWith("Hello");
-
-            site.current("up");
-            Await.PROCESSES.until(
-                    "the report of the fenced task",
-                    () -> AcsTask.LEASE_EXPIRED.equals(site.ecs("n1")
-                            .describeTasks(r -> r.tasks(fenced.taskArn()))
-                            .tasks()
-                            .getFirst()
-                            .stoppedReason()));
-            others.verify(site.ecs("n1"));
-        }
-    }
-
-    private void execInOldTask() throws Exception {
-        String api = tasks.ofGroup("service:api").taskArn();
-        assertThat(site.current("exec", api, "--", "/bin/busybox", "echo", "inside"))
-                .contains("inside");
-    }
-
-    private void awaitCurrentLevel() {
-        Await.PROCESSES.until("feature level 4", () -> NODES.stream().allMatch(node -> level(node) == 4));
-    }
-
-    private void upgradeNodes() throws Exception {
-        site.current("restart", "n1");
-        verifyMixed("n1", "n3");
-        // The way back, which is open until the feature level is raised.
-        site.old("restart", "n1");
-        assertThat(site.status("n1").path("release").asString()).startsWith("0.1.0");
-        verify("n1 rolled back");
-        // On a machine with both, the worker may be upgraded before most nodes are.
-        site.current("restart", "w1");
-        verify("old nodes, new w1");
-        runShortTasks();
-        site.current("restart", "n1");
-        site.current("restart", "n2");
-        verifyMixed("n2", "n3");
-        site.current("restart", "n3");
-        awaitCurrentLevel();
-        verify("new nodes, old w2");
-        runShortTasks();
-    }
-
-    private void verifyMixed(String newNode, String oldNode) throws Exception {
-        assertThat(site.status(newNode).path("release").asString()).doesNotStartWith("0.1.0");
-        assertThat(site.status(oldNode).path("release").asString()).startsWith("0.1.0");
-        for (String leader : List.of(oldNode, newNode)) {
-            writeUnder(leader);
-            verify(newNode + " upgraded, " + leader + " leads");
-            runShortTasks();
-            assertThat(NODES).allMatch(node -> level(node) == 1);
-            assertThatThrownBy(() -> putParameter(newNode)).hasMessageContaining("once all nodes have been upgraded");
-            assertThatThrownBy(() -> site.client(KmsClient.builder(), newNode).createKey())
-                    .hasMessageContaining("once all nodes have been upgraded");
-        }
-        assertThat(site.current("status")).contains("Feature level 1");
-    }
-
-    /**
-     * Repeats until the node has led for all writes: a busy machine causes elections, and a leader of release 0.1.0
-     * rejects the first transfer to a restarted node because its connection is stale.
-     */
-    private void writeUnder(String leader) throws Exception {
-        for (int attempt = 0; attempt < MAX_TRANSFERS; attempt++) {
-            site.requestLeadership(leader);
-            JsonNode before = site.status(leader);
-            data.writeThroughAllNodes();
-            if (before.path("role").asString().equals("LEADER")
-                    && site.status(leader).path("term").equals(before.path("term"))) {
-                return;
+                site.current("restart", "w1", "w2");
+                running.verify(ecs);
+                assertThat(site.current("status")).doesNotContain("too old");
+                assertThat(ecs.runTask(r -> r.taskDefinition("hello")).tasks()).hasSize(1);
             }
         }
-        throw new AssertionError(leader + " did not lead for one write through each node");
     }
 
-    private void upgradeWorkers() throws Exception {
-
-        site.current("restart", "w2");
-        verifyUpgradedWorkers();
-    }
-
-    private void verifyUpgradedWorkers() throws Exception {
-        Instant upgraded = Instant.now();
-        verify("all upgraded");
+    private void upgradeOnlyNodes() throws Exception {
+        // "gantry up" would restart a worker that uses a node's file of the root key.
+        Path root = site.home().resolve("data/n1/root-credentials");
+        Path copy = Files.copy(root, site.home().resolve("credentials"));
+        for (Path config : List.of(site.config("w1"), site.config("w2"))) {
+            Files.writeString(config, Files.readString(config).replace(root.toString(), copy.toString()));
+        }
+        site.old("kill", "n1", "n2", "n3");
         site.current("up");
-        assertThat(site.current("workers", "keys")).contains("w1", "w2");
-        runShortTasks();
-        putParameter("n3");
-        Await.PROCESSES.until("the old leases to expire", () -> Instant.now().isAfter(upgraded.plus(LEASE_EXPIRY)));
-        verify("workers with their own keys");
     }
 
-    private int level(String node) {
-        return site.status(node).path("level").asInt();
+    private List<String> createBalancedService() {
+        ec2 = site.client(Ec2Client.builder(), "n1");
+        elb = site.client(ElasticLoadBalancingV2Client.builder(), "n1");
+        create("ECS");
+        Await.PROCESSES.value("an answer through the balancer", this::get, "one"::equals);
+        return Await.PROCESSES.value(
+                "both tasks", () -> ecs.listTasks(r -> r.cluster(NAME)).taskArns(), all -> all.size() == 2);
     }
 
-    private void putParameter(String node) {
-        site.client(SsmClient.builder(), node)
-                .putParameter(r -> r.name("greeting").type("SecureString").value("upgraded"));
+    private void verifyRefusalsBesideOldNodes() throws Exception {
+        for (GantryScript.Result refused : List.of(site.attempt("restart", "n1"), site.attempt("up"))) {
+            assertThat(refused.code()).isNotZero();
+            assertThat(refused.output()).contains("Run \"gantry restart\" without a name");
+        }
+
+        String config = Files.readString(site.config("n2"));
+        Files.writeString(site.config("n2"), config + "worker-on-return: stop-returned\n");
+        assertThat(site.attempt("restart").output()).contains("worker-on-return has been removed");
+        Files.writeString(site.config("n2"), config);
+
+        site.old("kill", "n3");
+        GantryScript.Result node =
+                site.attempt("control-plane", "--config", site.config("n3").toString());
+        assertThat(node.code()).isNotZero();
+        assertThat(node.output()).contains("a release before 0.4.0 still runs on n1 and n2", "Stop all nodes");
+        site.old("up");
+        data.writeThroughAllNodes();
     }
 
-    private void verify(String stage) throws Exception {
-        System.out.println(Instant.now() + " " + site.url("n1") + " verifying: " + stage);
+    /** The launcher would refuse to start it, so it runs in the foreground. */
+    private void verifyNewWorkerBesideOldNodes() throws Exception {
+        site.old("kill", "w2");
+        String config = site.config("w2").toString();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var worker = threads.submit(() -> site.attempt("worker", "--config", config));
+            try {
+                Await.PROCESSES.until("the worker's message", () -> site.hasPrinted("too old for this worker"));
+                tasks.verify(ecs);
+            } finally {
+                ProcessHandle.current()
+                        .children()
+                        .filter(child -> child.info().commandLine().orElse("").endsWith(config))
+                        .forEach(ProcessHandle::destroy);
+            }
+            assertThat(worker.get().output()).contains("stop all nodes, upgrade them");
+        }
+    }
+
+    private void verifyData() throws Exception {
+        site.awaitCurrentLevel();
         data.writeThroughAllNodes();
         data.verifyResources();
-        for (String node : NODES) {
-            tasks.verify(site.ecs(node));
-        }
-        verifyTaskRole();
+        data.verifyHistory();
     }
 
     /** The keys that the worker serves to a task of the old release are accepted by every node. */
@@ -273,7 +239,6 @@ final class UpgradeIT {
     }
 
     private void runShortTasks() {
-        EcsClient ecs = site.ecs("n1");
         String definition = ecs.registerTaskDefinition(r -> r.family("short")
                         .requiresCompatibilitiesWithStrings("EC2", "FARGATE")
                         .cpu("256")
@@ -303,7 +268,6 @@ final class UpgradeIT {
     }
 
     private void awaitExit(Task task, int code) {
-        EcsClient ecs = site.ecs("n2");
         Task stopped = Await.PROCESSES.value("the end of " + task.taskArn(), () -> {
             Task now = ecs.describeTasks(r -> r.tasks(task.taskArn())).tasks().getFirst();
             return now.lastStatus().equals("STOPPED") ? now : null;
@@ -312,7 +276,6 @@ final class UpgradeIT {
     }
 
     private void redeploy(String name) {
-        EcsClient ecs = site.ecs("n1");
         Task before = tasks.ofGroup("service:" + name);
         if (name.equals("express")) {
             String arn = ecs.describeServices(r -> r.services(name))
@@ -336,8 +299,8 @@ final class UpgradeIT {
                 "the old task to end", () -> !UpgradeTasks.get(before).startsWith("Hello"));
     }
 
-    /** Returns the URL of the load balancer that the quickstart puts in front of the old sample. */
-    private String quickstartAgain() throws Exception {
+    /** The quickstart puts a load balancer in front of the old sample. */
+    private void quickstartAgain() throws Exception {
         site.current("quickstart");
         String url = "http://"
                 + site.client(ElasticLoadBalancingV2Client.builder(), "n1")
@@ -348,12 +311,12 @@ final class UpgradeIT {
         assertThat(site.get(URI.create(url)).body()).startsWith("Hello");
         URI console = URI.create(site.current("console").strip());
         assertThat(site.get(console).statusCode()).isBetween(200, 399);
-        return url;
     }
 
     private void runFargateTaskWithLogs() {
-        EcsClient ecs = site.ecs("n1");
         var options = Map.of("awslogs-group", "upgrade", "awslogs-region", REGION, "awslogs-stream-prefix", "task");
+        site.client(SsmClient.builder(), "n3")
+                .putParameter(r -> r.name("greeting").type("SecureString").value("upgraded"));
         CloudWatchLogsClient logs = site.client(CloudWatchLogsClient.builder(), "n2");
         logs.createLogGroup(r -> r.logGroupName("upgrade"));
         ContainerDefinition container = shell("echo $GREETING")
@@ -379,20 +342,5 @@ final class UpgradeIT {
                 "the log line",
                 () -> logs.filterLogEvents(r -> r.logGroupName("upgrade")).events().stream()
                         .anyMatch(event -> event.message().equals("upgraded")));
-    }
-
-    private void restartInstallation(String url) throws Exception {
-        site.current("down");
-        site.current("up");
-        data.writeThroughAllNodes();
-        data.verifyResources();
-        data.verifyHistory();
-        Await.PROCESSES.until("the sample behind its load balancer", () -> {
-            try {
-                return site.get(URI.create(url)).body().startsWith("Hello");
-            } catch (CompletionException notYet) {
-                return false;
-            }
-        });
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import io.gantry.common.time.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
@@ -41,6 +42,11 @@ final class UpgradeInstallation implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    /** The command {@code gantry} of one of the two releases. */
+    interface Launcher {
+        String run(String... arguments) throws Exception;
+    }
+
     UpgradeInstallation(String release) throws IOException {
         oldRelease = TestTools.environment("release-" + release);
         assertThat(oldRelease.resolve("gantry"))
@@ -81,9 +87,33 @@ final class UpgradeInstallation implements AutoCloseable {
         return output(current.run(arguments));
     }
 
-    /** Asks for a leadership transfer, which may be rejected, and prints the result. */
-    void requestLeadership(String node) throws Exception {
-        System.out.print(current.run("transfer-leadership", node).output());
+    /** Runs a command of this release, which may fail. */
+    GantryScript.Result attempt(String... arguments) throws Exception {
+        return current.run(arguments);
+    }
+
+    /** Whether any command, also one that still runs, has printed the text. */
+    boolean hasPrinted(String text) throws IOException {
+        try (var outputs = Files.newDirectoryStream(current.directory(), "output*.txt")) {
+            for (Path output : outputs) {
+                if (Files.readString(output).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    Path config(String member) {
+        return home().resolve("conf/" + member + ".yaml");
+    }
+
+    List<Integer> levels() {
+        return NODES.stream().map(node -> status(node).path("level").asInt()).toList();
+    }
+
+    void awaitCurrentLevel() {
+        Await.PROCESSES.value("feature level 5", this::levels, List.of(5, 5, 5)::equals);
     }
 
     private static String output(GantryScript.Result result) {

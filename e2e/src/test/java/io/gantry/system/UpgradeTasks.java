@@ -21,7 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,20 +34,14 @@ final class UpgradeTasks implements AutoCloseable {
     private static final Pattern PID = Pattern.compile("process (\\d+)");
 
     private final boolean docker;
-    private final Predicate<Task> watched;
     private final List<Task> tasks;
     private final List<String> identities;
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger requests = new AtomicInteger();
     private final ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
 
-    UpgradeTasks(EcsClient ecs, boolean docker, int count) throws IOException {
-        this(ecs, docker, count, _ -> true);
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored") // verify() waits for its requests.
-    UpgradeTasks(EcsClient ecs, boolean docker, int count, Predicate<Task> watched) throws IOException {
-        this.watched = watched;
+    UpgradeTasks(EcsClient ecs, boolean docker, int count) throws IOException {
         this.docker = docker;
         Await.PROCESSES.until(count + " tasks that answer", () -> {
             List<Task> found = list(ecs);
@@ -66,9 +59,7 @@ final class UpgradeTasks implements AutoCloseable {
         List<String> arns = ecs.listTasks().taskArns();
         return arns.isEmpty()
                 ? List.of()
-                : ecs.describeTasks(r -> r.tasks(arns)).tasks().stream()
-                        .filter(watched)
-                        .toList();
+                : ecs.describeTasks(r -> r.tasks(arns)).tasks();
     }
 
     private void requestAll() {

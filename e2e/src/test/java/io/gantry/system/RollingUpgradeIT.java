@@ -1,14 +1,13 @@
 package io.gantry.system;
 
-import static io.gantry.system.UpgradeInstallation.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.gantry.common.time.Await;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -18,12 +17,13 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 
 /**
- * Upgrades the real release 0.3.0, whose workers get their networks whole, one process at a time. Meanwhile a client
- * calls a Fargate service through a balancer and through Service Connect, and each mix of releases replaces its tasks.
+ * Upgrades the real release 0.4.0 one process at a time, and rolls a node and a worker back on the way. Meanwhile
+ * clients call a Fargate service through a balancer and through Service Connect, a database, a queue and the API. Each
+ * mix of releases replaces the service's tasks.
  */
 @Tag("release")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
-final class NetworkUpgradeIT extends BalancedSite {
+final class RollingUpgradeIT extends BalancedSite {
     private static final String CALLER = "caller";
     private static final int CALLER_PORT = 81;
     private static final String RELAY = """
@@ -39,39 +39,47 @@ final class NetworkUpgradeIT extends BalancedSite {
 
     @Test
     void noRequestFails() throws Exception {
-        try (var installation = new UpgradeInstallation("0.3.0")) {
+        try (var installation = new UpgradeInstallation("0.4.0")) {
             site = installation;
+            site.buildImages("postgres");
             site.quickstartOldRelease("docker");
             ecs = site.ecs("n1");
             ec2 = site.client(Ec2Client.builder(), "n1");
             elb = site.client(ElasticLoadBalancingV2Client.builder(), "n1");
-            createCaller(create("ECS"));
-            Await.PROCESSES.value("an answer by both ways", this::get, "one"::equals);
+            var database = new SqlLoad(site);
+            try (var calls = new ApiLoad(site)) {
+                createCaller(create("ECS"));
+                Await.PROCESSES.value("an answer by both ways", this::get, "one"::equals);
+                database.start();
+                calls.start();
 
-            underLoad("old and new nodes, with a new worker", () -> {
-                restart("n1", "w1");
-                deploy("two");
-            });
-            rollBackAndUpgradeAgain("w1");
-            underLoad("new nodes, with an old worker", () -> {
-                restart("n2", "n3");
-                Await.PROCESSES.until(
-                        "feature level 4",
-                        () -> NODES.stream()
-                                .allMatch(
-                                        node -> site.status(node).path("level").asInt() == 4));
-                deploy("three");
-            });
-            underLoad("the last worker's upgrade", () -> {
-                restart("w2");
-                for (String worker : List.of("w1", "w2")) {
-                    Path replaced = site.home().resolve("data/" + worker + "/data-plane/desired.json");
-                    Await.seconds(300)
-                            .until("the end of " + worker + "'s old data plane", () -> !Files.exists(replaced));
-                }
-                deploy("one");
-            });
+                assertAll(this::upgrade, calls::verify, database::verify);
+            }
         }
+    }
+
+    private void upgrade() throws Exception {
+        underLoad("the upgrade of one node and one worker", () -> {
+            restart(site::current, "n1");
+            restartWorkers(site::current, "w1");
+            deploy("two");
+        });
+        underLoad("their rollback", () -> {
+            restartWorkers(site::old, "w1");
+            restart(site::old, "n1");
+            assertThat(site.status("n1").path("release").asString()).startsWith("0.4.0");
+        });
+        underLoad("the upgrade of the nodes", () -> {
+            restart(site::current, "n1", "n2");
+            assertThat(site.levels()).containsOnly(4);
+            restart(site::current, "n3");
+            site.awaitCurrentLevel();
+            deploy("three");
+        });
+        underLoad("the upgrade of the workers", () -> {
+            restartWorkers(site::current, "w1", "w2");
+            deploy("one");
+        });
     }
 
     /** The answer of the service through the caller, unless a direct request has failed. */
@@ -81,29 +89,24 @@ final class NetworkUpgradeIT extends BalancedSite {
         return direct.startsWith("failed") ? direct : get(address, CALLER_PORT, "/cgi-bin/back");
     }
 
-    /** The worker's balancer node is down meanwhile, so requests may fail. */
-    private void rollBackAndUpgradeAgain(String worker) throws Exception {
-        site.current("kill", worker);
-        site.current(
-                "prepare-rollback",
-                "--config",
-                site.home().resolve("conf/" + worker + ".yaml").toString());
-        site.old("restart", worker);
-        Path status = site.home().resolve("data/" + worker + "/data-plane/status.json");
-        Instant started = Instant.now();
-        Await.PROCESSES
-                .ignoring(IOException.class)
-                .until(
-                        "the old release's data plane",
-                        () -> Files.getLastModifiedTime(status).toInstant().isAfter(started));
-        deploy("one");
-        underLoad("the second upgrade", () -> restart(worker));
+    private void restart(UpgradeInstallation.Launcher release, String... members) throws Exception {
+        for (String member : members) {
+            RecordedQueue.log("restarting " + member);
+            System.out.print(release.run("restart", member));
+        }
     }
 
-    private void restart(String... members) throws Exception {
-        for (String member : members) {
-            site.current("restart", member);
-        }
+    /** Also waits until their data planes have been replaced. */
+    private void restartWorkers(UpgradeInstallation.Launcher release, String... workers) throws Exception {
+        List<Path> replaced = Stream.of(workers)
+                .map(worker -> site.home().resolve("data/" + worker + "/data-plane"))
+                .flatMap(main -> Stream.of(main.resolve("desired.json"), main.resolve("alternate/desired.json")))
+                .filter(Files::exists)
+                .toList();
+        assertThat(replaced).hasSameSizeAs(workers);
+        restart(release, workers);
+        Await.seconds(300)
+                .until("the end of the old data planes", () -> replaced.stream().noneMatch(Files::exists));
     }
 
     /** The caller shares the balancer's security group, which is the only one that the service admits. */
