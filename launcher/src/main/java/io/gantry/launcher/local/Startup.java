@@ -28,7 +28,6 @@ public final class Startup {
 
     /** Returns once all nodes serve and all workers are connected. */
     public void run() {
-        FullRestart.requireNotNeeded(session);
         List<LocalProcess> running = supervisor.running(installation.members());
         List<LocalProcess> stopped = installation.members().stream()
                 .filter(m -> !running.contains(m))

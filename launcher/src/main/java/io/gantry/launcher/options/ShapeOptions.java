@@ -4,10 +4,13 @@ import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.local.ContainerEngine;
+import io.gantry.launcher.local.Distribution;
+import io.gantry.launcher.local.FullRestart;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Installation.ContainerEngineKind;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.LocalProcess;
+import io.gantry.launcher.local.Session;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.sample.SampleImage;
 import io.gantry.launcher.text.Failure;
@@ -91,6 +94,8 @@ public final class ShapeOptions {
                     To change that, remove it first: gantry down --wipe""".formatted(
                     present.layout().home(), present.nodes(), present.workers(), present.port(), present.engineName()));
         }
+        // First, because a worker that is too old would not start with the new settings.
+        FullRestart.requireNotNeeded(new Session(present, new Supervisor(present.layout(), Distribution.own())));
         // Written again, as a newer program may have more to say in them.
         present.save();
         return present;
