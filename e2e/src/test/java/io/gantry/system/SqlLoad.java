@@ -106,8 +106,6 @@ final class SqlLoad {
     }
 
     private List<String> output(Task client) throws Exception {
-        return site.current("logs", client.taskArn())
-                .lines()
-                .toList();
+        return site.current("logs", client.taskArn()).lines().toList();
     }
 }

@@ -32,7 +32,7 @@ final class UpgradeData {
 
     private final AwsCredentials otherKey;
     private final List<String> acknowledged = new ArrayList<>();
-    private List<Object> resources;
+    private List<List<Object>> resources;
     private List<JsonNode> history;
 
     /** With {@code withSnapshot}, the nodes have a Raft snapshot and later entries; else only a log. */
@@ -133,7 +133,7 @@ final class UpgradeData {
 
     /** Records what the old release reports. */
     void record() throws Exception {
-        resources = resources("n1");
+        resources = NODES.stream().map(this::resources).toList();
         history = history(site::old);
         assertThat(history.toString()).contains("ECS Task State Change", "CreateService");
     }
@@ -154,7 +154,7 @@ final class UpgradeData {
 
     void verifyResources() {
         for (String node : NODES) {
-            assertThat(resources(node)).as(node).containsExactlyElementsOf(resources);
+            assertThat(resources(node)).as(node).containsExactlyElementsOf(resources.get(NODES.indexOf(node)));
         }
     }
 

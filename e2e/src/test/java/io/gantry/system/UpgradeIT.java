@@ -1,6 +1,5 @@
 package io.gantry.system;
 
-import java.util.concurrent.Executors;
 import static io.gantry.system.UpgradeInstallation.NODES;
 import static io.gantry.system.UpgradeInstallation.REGION;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -165,10 +165,13 @@ final class UpgradeIT extends BalancedSite {
     }
 
     private void verifyRefusalsBesideOldNodes() throws Exception {
+        String ofWorker = Files.readString(site.config("w1"));
         for (GantryScript.Result refused : List.of(site.attempt("restart", "n1"), site.attempt("up"))) {
             assertThat(refused.code()).isNotZero();
             assertThat(refused.output()).contains("Run \"gantry restart\" without a name");
         }
+
+        assertThat(site.config("w1")).hasContent(ofWorker);
 
         String config = Files.readString(site.config("n2"));
         Files.writeString(site.config("n2"), config + "worker-on-return: stop-returned\n");

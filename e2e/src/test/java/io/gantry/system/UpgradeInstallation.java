@@ -1,9 +1,9 @@
 package io.gantry.system;
 
-import io.gantry.common.time.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.sample.SampleImage;
 import java.io.IOException;

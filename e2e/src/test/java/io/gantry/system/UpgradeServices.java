@@ -94,7 +94,11 @@ final class UpgradeServices {
                 site.client(Route53Client.builder(), node)
                         .listResourceRecordSets(r -> r.hostedZoneId(zone))
                         .resourceRecordSets(),
-                ec2.describeVpcs().vpcs(),
+                // Release 0.2.0 leaves this list out, and later ones send it empty.
+                ec2.describeVpcs().vpcs().stream()
+                        .map(vpc -> vpc.copy(
+                                b -> b.ipv6CidrBlockAssociationSet(List.copyOf(vpc.ipv6CidrBlockAssociationSet()))))
+                        .toList(),
                 Set.copyOf(ec2.describeSecurityGroups().securityGroups()),
                 Set.copyOf(elb.describeTargetGroups().targetGroups())));
         for (var balancer : elb.describeLoadBalancers().loadBalancers()) {
