@@ -80,8 +80,10 @@ data-dir: /var/lib/gantry/control-plane
 #sqs-memory: 1024
 #sqs-storage: 20
 
-# A PostgreSQL or an ElasticMQ that you run for SQS; sqs-engine takes precedence. The same on all nodes.
+# A PostgreSQL that you run for SQS. The same on all nodes.
 #sqs-database: postgresql://gantry:PASSWORD@db.example.com/queues?sslmode=require
+
+# An ElasticMQ that an earlier release used, until its messages are imported. The same on all nodes.
 #sqs-engine: https://queues.example.com:9324
 #sqs-ca-file: /etc/ssl/certs/ca-certificates.crt
 

@@ -13,7 +13,6 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sqs.access.Queues;
 import io.gantry.control.services.sqs.api.MessageApi;
@@ -41,14 +40,12 @@ public final class SqsModule implements ServiceModule {
     private final NodeContext node;
     private final Queues queues;
     private final EngineSettings settings;
-    private final TaskCommands tasks;
     private final ImportStatus imports;
     private final Map<AccountRegion, QueueMonitor.Usage> usage = new ConcurrentHashMap<>();
 
     public SqsModule(NodeContext node, TaskCommands tasks, EngineSettings settings) {
         this.node = node;
         this.settings = settings;
-        this.tasks = tasks;
         imports = new ImportStatus(node, settings.queues() != null);
         queues = new Queues(node, tasks, settings);
     }
@@ -78,8 +75,7 @@ public final class SqsModule implements ServiceModule {
     }
 
     private BlockingStep newImport() {
-        EngineClient external = settings.queues() == null ? null : new EngineClient(settings.queues(), "sqs");
-        return new QueueImport(queues.database(), tasks, external, imports)::reconcile;
+        return new QueueImport(queues.database(), queues.importSources(), imports)::reconcile;
     }
 
     private Controller loop(Duration period, Predicate<State> active, Supplier<RegionLoop.Step> steps) {

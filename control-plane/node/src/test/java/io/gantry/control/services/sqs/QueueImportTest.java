@@ -169,7 +169,7 @@ final class QueueImportTest {
                         "SenderId", "123456789012",
                         "AWSTraceHeader", "Root=1",
                         "ApproximateReceiveCount", "1"));
-        assertThat(status()).endsWith("wait until all nodes are upgraded.");
+        assertThat(status()).contains("wait until all nodes are upgraded.", "gantry members remove");
 
         sendOld("jobs", "late");
         sendOld("jobs.fifo", "2");
@@ -248,10 +248,25 @@ final class QueueImportTest {
         restart(ELASTIC_MQ);
         pass(5);
         sqs().deleteMessage(r -> r.queueUrl("jobs").receiptHandle(receipt));
-        releaseOld("jobs", receipt);
         pass(125);
         assertThat(status()).startsWith(REMOVABLE);
         assertThat(bodies("jobs")).containsExactly("waiting");
+    }
+
+    @Test
+    void aDeletionThatElasticMqMissesStillHolds() {
+        startAtLevel4(settings(ELASTIC_MQ), "jobs");
+        sendOld("jobs", "done");
+        String receipt = receiveOld("jobs");
+        restart(TestEngines.endpoint(new InetSocketAddress(TestPorts.reserve())));
+        pass(5);
+        sqs().deleteMessage(r -> r.queueUrl("jobs").receiptHandle(receipt));
+
+        releaseOld("jobs", receipt);
+        restart(ELASTIC_MQ);
+        pass(125);
+        assertThat(status()).startsWith(REMOVABLE);
+        assertThat(bodies("jobs")).isEmpty();
     }
 
     @Test

@@ -106,17 +106,20 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
         beginImport();
         boolean imports = SqsState.migration(state()) != null;
         var importedIds = new ArrayList<String>();
+        var importedReceipts = new ArrayList<String>();
         var others = new ArrayList<DeleteMessageBatchRequestEntry>();
         for (var entry : entries) {
             String id = imports ? ElasticMq.idInReceipt(entry.receiptHandle()) : null;
             if (id != null) {
                 importedIds.add(id);
+                importedReceipts.add(entry.receiptHandle());
             } else {
                 others.add(entry);
             }
         }
         if (!importedIds.isEmpty()) {
             new StoredQueue(queues.database(), context.region(), row).deleteImported(importedIds);
+            queues.importSources().delete(context.region(), state(), row.model(), importedReceipts);
         }
         var failed = withReceipts(
                 others,

@@ -10,12 +10,14 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.api.ServerRequests;
+import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import io.gantry.control.services.sqs.migration.ImportPlan;
+import io.gantry.control.services.sqs.migration.ImportSources;
 import io.gantry.control.services.sqs.postgres.Database;
 import io.gantry.control.services.sqs.postgres.LongPolls;
 import java.util.List;
@@ -42,6 +44,7 @@ public final class Queues {
     private final EngineSettings settings;
     private final long startMillis;
     private final Database database;
+    private final ImportSources importSources;
     private final Map<AccountRegion, LongPolls> polls = new ConcurrentHashMap<>();
     private final Map<String, Slots> slots = new ConcurrentHashMap<>();
 
@@ -50,6 +53,12 @@ public final class Queues {
         this.settings = settings;
         startMillis = node.clock().nowMillis();
         database = new Database(node, tasks, settings.queueDatabase());
+        importSources = new ImportSources(
+                node.node(), tasks, settings.queues() == null ? null : new EngineClient(settings.queues(), "sqs"));
+    }
+
+    public ImportSources importSources() {
+        return importSources;
     }
 
     /** Whether a store that is created now must import messages from ElasticMQ. */

@@ -125,13 +125,13 @@ public final class ElasticMq {
     }
 
     /** A message that stays is received again. */
-    void delete(QueueRow queue, List<Imported> messages) {
+    void delete(QueueRow queue, List<String> receipts) {
         var _ = call(DeleteMessageBatchRequest.builder()
                 .queueUrl(url(queue))
-                .entries(IntStream.range(0, messages.size())
+                .entries(IntStream.range(0, receipts.size())
                         .mapToObj(i -> DeleteMessageBatchRequestEntry.builder()
                                 .id("m" + i)
-                                .receiptHandle(messages.get(i).message().receiptHandle())
+                                .receiptHandle(receipts.get(i))
                                 .build())
                         .toList())
                 .build());

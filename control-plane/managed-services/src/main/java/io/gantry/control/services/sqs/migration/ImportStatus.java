@@ -43,7 +43,8 @@ public final class ImportStatus {
     public Stream<Headroom> sharedWarnings(State root) {
         return root.everywhere()
                 .filter(region -> ImportPlan.hasOlderNodes(region) && SqsState.migration(region) != null)
-                .map(region -> warning("FIFO queues and the end of the import wait until all nodes are upgraded.")
+                .map(region -> warning(
+                                "FIFO queues and the end of the import wait until all nodes are upgraded. Start a node that is down, or remove it with \"gantry members remove\".")
                         .in(region))
                 .filter(warning -> reports.keySet().stream().noneMatch(region -> region.equals(warning.region())));
     }

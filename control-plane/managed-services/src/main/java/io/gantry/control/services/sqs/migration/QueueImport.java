@@ -1,18 +1,11 @@
 package io.gantry.control.services.sqs.migration;
 
 import io.gantry.common.check.Check;
-import io.gantry.common.stream.CallFrame;
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RegionLoop.Scope;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.client.EngineClient;
-import io.gantry.control.services.engines.client.EngineReply;
-import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.MessageStore.Migration;
 import io.gantry.control.services.sqs.core.QueueRow;
@@ -21,7 +14,6 @@ import io.gantry.control.services.sqs.postgres.Database;
 import io.gantry.control.services.sqs.postgres.StoreContents;
 import io.gantry.control.services.sqs.postgres.StoredQueue;
 import io.gantry.control.services.sqs.postgres.StoredQueue.Imported;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,16 +43,13 @@ public final class QueueImport {
     private record Remainder(QueueRow queue, long messages) {}
 
     private final Database database;
-    private final TaskCommands tasks;
-    private final @Nullable EngineClient external;
+    private final ImportSources sources;
     private final ImportStatus status;
     private @Nullable Long answersSinceMillis;
 
-    /** Takes a client of the server in the setting sqs-engine, if there is one. */
-    public QueueImport(Database database, TaskCommands tasks, @Nullable EngineClient external, ImportStatus status) {
+    public QueueImport(Database database, ImportSources sources, ImportStatus status) {
         this.database = database;
-        this.tasks = tasks;
-        this.external = external;
+        this.sources = sources;
         this.status = status;
     }
 
@@ -99,7 +88,7 @@ public final class QueueImport {
         if (!SqsState.hasQueues(scope.state())) {
             return put(row, store.with(null));
         }
-        List<Remainder> remainders = moveAll(scope, sources(scope, row));
+        List<Remainder> remainders = moveAll(scope, sources.of(scope.region(), scope.state(), row));
         if (ImportPlan.hasOlderNodes(scope.state())) {
             status.clear(scope.region());
             return null;
@@ -134,43 +123,12 @@ public final class QueueImport {
         return left == 0 ? null : new Migration(migration.sinceMillis(), migration.held(), released, true);
     }
 
-    /** A task whose worker the operator has deregistered is given up. */
-    private List<ElasticMq> sources(Scope scope, Resource<MessageStore> store) {
-        var sources = new ArrayList<ElasticMq>();
-        if (external != null) {
-            sources.add(new ElasticMq(external::post));
-        }
-        ServerCopy engine = ImportPlan.engine(scope.state());
-        if (ImportPlan.hasUsedTask(scope.state(), store)) {
-            if (engine.service() != null && !engine.isEmpty() && !engine.isGone()) {
-                sources.add(new ElasticMq((target, body) -> post(scope.region(), engine, target, body)));
-            }
-        } else if (external == null) {
-            ImportPlan.oldQueues(scope.state()).findFirst().ifPresent(queue -> {
-                throw AwsErrors.unavailable(
-                        "The node %s lacks the setting sqs-engine. Set it again, or purge the queue %s to give up its messages."
-                                .formatted(scope.node().node(), queue.id()));
-            });
-        }
-        return sources;
-    }
-
-    private EngineReply post(AccountRegion region, ServerCopy engine, String target, byte[] body) throws IOException {
-        Task task = engine.task();
-        String obstacle = engine.obstacle();
-        if (task == null || task.last() != Task.Status.RUNNING || obstacle != null) {
-            throw new IOException(Objects.requireNonNullElse(obstacle, "It is starting."));
-        }
-        var answer = tasks.channel(region, task).call(CallFrame.POST, target, body, EngineClient.TIMEOUT);
-        return EngineReply.parse(Integer.parseInt(answer.verb()), answer.body());
-    }
-
-    private List<Remainder> moveAll(Scope scope, List<ElasticMq> sources) {
+    private List<Remainder> moveAll(Scope scope, List<ElasticMq> servers) {
         return SqsState.QUEUES
                 .list(scope.state(), "")
                 .filter(row -> !row.model().isFifo() || !ImportPlan.hasOlderNodes(scope.state()))
                 .map(row -> new StoredQueue(database, scope.region(), row))
-                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_QUEUES, target -> move(sources, target)))
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_QUEUES, target -> move(servers, target)))
                 .toList();
     }
 
@@ -185,7 +143,11 @@ public final class QueueImport {
                     break;
                 }
                 target.importAll(messages);
-                source.delete(queue, messages);
+                source.delete(
+                        queue,
+                        messages.stream()
+                                .map(each -> each.message().receiptHandle())
+                                .toList());
             } while (System.nanoTime() - end < 0);
             left += source.count(queue);
         }

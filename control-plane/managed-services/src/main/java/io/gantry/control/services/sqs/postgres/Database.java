@@ -193,7 +193,7 @@ public final class Database {
                     String id = store.id();
                     int member = primary.number();
                     return new TaskPool(
-                            task.id(), new ConnectionPool(() -> connect(region, id, member, task, worker, passwords)));
+                            task.id(), new ConnectionPool(() -> connect(region, id, member, task, passwords)));
                 })
                 .pool();
     }
@@ -204,8 +204,7 @@ public final class Database {
     }
 
     /** A call that waits for a primary fails once that is replaced. */
-    private Connection connect(
-            AccountRegion region, String storeId, int member, Task task, Worker worker, Passwords passwords)
+    private Connection connect(AccountRegion region, String storeId, int member, Task task, Passwords passwords)
             throws SQLException, IOException {
         String password = new FieldCipher(node, region)
                 .decrypt(passwords.master(), Passwords.BINDING, "The password of the queue engine");

@@ -9,7 +9,7 @@ CREATE FUNCTION import_messages(q uuid, ids uuid[], groups text[], keys text[], 
 RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     -- The sequence numbers stay negative, and are above those that send gives to imported messages.
-    base CONSTANT bigint := -5000000000000000000;
+    base CONSTANT bigint := -8000000000000000000;
     stored record;
     m messages;
 BEGIN
