@@ -93,7 +93,7 @@ final class TaskDelivery {
         }
     }
 
-    /** Stops a pending task whose roles or volume cannot be provided, and returns false for it. */
+    /** Stops a pending task whose roles, volume or networks cannot be provided, and returns false for it. */
     private boolean admit(WorkerStates states, Task task) {
         if (!task.wanted() || task.last() != Task.Status.PENDING) {
             return true;
@@ -109,6 +109,9 @@ final class TaskDelivery {
         }
         if (violation == null) {
             violation = context.volumeRights().violation(state.state(), task);
+        }
+        if (violation == null) {
+            violation = owner.refusal();
         }
         if (violation == null) {
             return true;

@@ -112,9 +112,14 @@ public final class WorkerSession {
         context.timers().after(RESYNC_INTERVAL, this::resync);
     }
 
-    private void reportRefusal() {
+    /** Why the worker is too old to get new tasks; null if it is not. */
+    @Nullable String refusal() {
         Worker row = row();
-        String refusal = row == null ? null : OutdatedWorkers.refusal(row.agent());
+        return row == null ? null : OutdatedWorkers.refusal(row.agent());
+    }
+
+    private void reportRefusal() {
+        String refusal = refusal();
         if (refusal != null) {
             log.atError()
                     .addKeyValue("worker", worker)

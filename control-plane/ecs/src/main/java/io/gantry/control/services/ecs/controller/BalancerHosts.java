@@ -7,6 +7,7 @@ import io.gantry.common.table.SortedTable;
 import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.agent.OutdatedWorkers;
 import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
@@ -83,7 +84,9 @@ final class BalancerHosts {
     }
 
     boolean isEligible(Worker worker) {
-        return worker.status() == Worker.Status.ACTIVE && !HostGuarantees.rejectsBalancers(root.policy(), worker);
+        return worker.status() == Worker.Status.ACTIVE
+                && !(worker.impaired() && OutdatedWorkers.includes(worker))
+                && !HostGuarantees.rejectsBalancers(root.policy(), worker);
     }
 
     /** Whether a balancer node is to stay. */

@@ -88,6 +88,15 @@ final class OutdatedWorkersTest implements Outbound {
     }
 
     @Test
+    void aTaskThatWasPlacedBeforeTheRefusalIsStoppedWithItsReason() {
+        connect("0.5.0", "gantry");
+        String task = runTask().tasks().getFirst().taskArn();
+        connect("0.3.0", "gantry");
+        assertThat(ecs.describeTasks(r -> r.tasks(task)).tasks().getFirst().stoppedReason())
+                .contains("0.3.0 is too old");
+    }
+
+    @Test
     void theUpgradedWorkerGetsTasksAtOnce() {
         connect("0.3.0", "gantry");
         connect("0.5.0", "gantry");
