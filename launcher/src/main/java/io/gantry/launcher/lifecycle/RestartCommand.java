@@ -43,6 +43,8 @@ public final class RestartCommand implements Callable<Integer> {
                 : names.stream().distinct().map(installation::member).toList();
         var progress = new Progress(System.out);
         Exclusive.run(layout, () -> {
+            // A node that has stopped would stay down.
+            chosen.stream().filter(LocalProcess::isNode).forEach(session.supervisor()::validateSettings);
             if (names.isEmpty() && FullRestart.isNeeded(session)) {
                 FullRestart.run(session, progress);
             } else {

@@ -1,6 +1,5 @@
 package io.gantry.launcher.local;
 
-import io.gantry.common.config.Settings;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
@@ -38,13 +37,10 @@ public final class FullRestart {
     public static void run(Session session, Progress progress) {
         Installation installation = session.installation();
         Supervisor supervisor = session.supervisor();
-        // Fenced tasks would stop while a wrong setting keeps the nodes down.
-        for (LocalProcess node : installation.controlPlane()) {
-            NodeSettings.read(Settings.of(installation.layout().config(node), supervisor.environment(node)));
-        }
         installation.members().forEach(installation::saveConfig);
         progress.done("the nodes are too old for a rolling restart, so all processes stop first; tasks keep running");
         supervisor.stop(installation.workerMembers(), progress);
+        new LocalMachines(installation, supervisor).stopWorkers(progress);
         supervisor.stop(installation.controlPlane(), progress);
         new Startup(session, progress).run();
     }

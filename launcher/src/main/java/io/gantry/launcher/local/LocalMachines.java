@@ -5,6 +5,7 @@ import io.gantry.control.machines.MachinesConfig;
 import io.gantry.launcher.local.LocalProcess.Kind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
+import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.worker.network.NetworkSettings;
 import java.io.IOException;
@@ -79,6 +80,11 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
     /** Starts the machines that were stopped with the installation. */
     void startAll() {
         locked(() -> all().forEach(this::start));
+    }
+
+    /** Stops the machines' workers, but not their tasks. */
+    void stopWorkers(Progress progress) {
+        locked(() -> supervisor.stop(all(), progress));
     }
 
     public void stopAll() {

@@ -1,5 +1,6 @@
 package io.gantry.launcher.local;
 
+import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
@@ -133,8 +134,13 @@ public final class Supervisor {
         }
     }
 
+    /** Fails if this release would not start a node with its settings. */
+    public void validateSettings(LocalProcess node) {
+        NodeSettings.read(Settings.of(layout.config(node), environment(node)));
+    }
+
     /** The variables that a member is started with. */
-    Map<String, String> environment(LocalProcess member) {
+    private Map<String, String> environment(LocalProcess member) {
         var environment = new HashMap<>(System.getenv());
         environment.keySet().removeAll(OWN_SETTINGS);
         environment.putAll(addedVariables(member));
