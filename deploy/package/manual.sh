@@ -14,7 +14,7 @@ rewrite_links() {
         path=${link#*]\(}
         path=$(realpath -m --relative-to=. -- "${1%/*}/${path%)}")
         case $path in
-            docs/* | deploy/README.md* | examples/experiments* | examples/terraform/https*) ;;
+            docs/* | CHANGELOG.md | deploy/README.md* | examples/experiments* | examples/terraform/https*) ;;
             "${label//\`/}") text=${text//"$link"/"$label (in the source tree)"} ;;
             *) text=${text//"$link"/"$label (see \`$path\` in the source tree)"} ;;
         esac
@@ -23,6 +23,7 @@ rewrite_links() {
 }
 
 sed 's|](\.\./docs/|](docs/|g' deploy/README.md >"$target/README.md"
+sed 's|](deploy/README.md|](README.md|g' CHANGELOG.md >"$target/CHANGELOG.md"
 cp -R --parents --no-preserve=mode -- docs examples/experiments examples/terraform/https "$target"
 find docs -name '*.md' | while IFS= read -r page; do
     rewrite_links "$page" >"$target/$page"

@@ -10,6 +10,7 @@ import io.gantry.control.kernel.raft.disk.LevelMark;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsMode;
@@ -142,6 +143,9 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
             node.addListener(mark);
             mark.note(node.state());
             node.begin();
+            if (!FeatureLevel.MINIMUM.isIn(mark.level())) {
+                new PeerReleaseCheck(node.levels, node::state, parts.loop, parts::failed).start();
+            }
             return node;
         } catch (RemovedException removed) {
             directory.close();
@@ -178,7 +182,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         disk.start();
         failover.start();
         quorum.start();
-        new PeerReleaseCheck(levels, this::state, parts.loop, parts::failed).start();
+
         var pools = new ArrayList<>(List.of(parts.outgoing));
         links.forEach(link -> pools.add(link.connections()));
         carriers.links().forEach(link -> pools.add(link.connections()));

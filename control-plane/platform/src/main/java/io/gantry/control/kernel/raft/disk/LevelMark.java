@@ -40,6 +40,11 @@ public final class LevelMark implements Replica.Listener {
         return new LevelMark(file, level);
     }
 
+    /** The highest level that this node has seen, also before it has replayed its log. */
+    public int level() {
+        return noted;
+    }
+
     private static int parse(Path file) throws IOException {
         if (WholeFile.isUnwritten(file)) {
             // The level is noted again from the state.
