@@ -3,19 +3,25 @@ package io.gantry.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.control.kernel.budget.StateBudget;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.State;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.Attribute;
 import software.amazon.awssdk.services.ecs.model.AttributeLimitExceededException;
 import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.LimitExceededException;
 import software.amazon.awssdk.services.ecs.model.Resource;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.ParameterLimitExceededException;
 
@@ -74,6 +80,38 @@ class QuotasTest {
         ecs.deleteCluster(r -> r.cluster("a"));
         assertThat(node.restored().client(EcsClient.builder()).listClusters().clusterArns())
                 .hasSize(1);
+    }
+
+    @Test
+    void anObjectOfAVersionedBucketCanBeDeletedAtTheQuota() {
+        S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
+        s3.createBucket(r -> r.bucket("state"));
+        s3.putBucketVersioning(r -> r.bucket("state").versioningConfiguration(v -> v.status("Enabled")));
+        var commands = new ArrayList<Command>();
+        node.log.observer = commands::add;
+        StateBudget beforePut = exhaustedBudget();
+        s3.putObject(r -> r.bucket("state").key("lock"), RequestBody.fromString("{}"));
+        assertThat(beforePut.admit(commands.getLast())).isNotNull();
+        StateBudget beforeDelete = exhaustedBudget();
+        setQuotas(Map.of("s3.objects", 1));
+
+        assertThat(s3.deleteObject(r -> r.bucket("state").key("lock")).deleteMarker())
+                .isTrue();
+        assertThat(s3.listObjectsV2(r -> r.bucket("state")).contents()).isEmpty();
+        assertThat(beforeDelete.admit(commands.getLast()))
+                .as("above the state budget")
+                .isNull();
+
+        // Markers that hide nothing would grow without a limit.
+        assertThatThrownBy(() -> s3.deleteObject(r -> r.bucket("state").key("lock")))
+                .hasMessageContaining("quota of 1 s3.objects");
+        assertThatThrownBy(() -> s3.deleteObject(r -> r.bucket("state").key("other")))
+                .hasMessageContaining("quota of 1 s3.objects");
+    }
+
+    private StateBudget exhaustedBudget() {
+        State state = node.log.state();
+        return new StateBudget(node.log, () -> state, 1, Set.of());
     }
 
     @Test

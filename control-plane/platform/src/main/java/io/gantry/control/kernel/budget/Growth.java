@@ -6,6 +6,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.Tombstone;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class Growth {
         return changedRows;
     }
 
-    /** The names of the stored tables that have more rows than before. */
+    /** The names of the stored tables that have more rows than before, other than {@link Tombstone}s. */
     Set<String> grownTables() {
         return grownTables;
     }
@@ -86,7 +87,7 @@ final class Growth {
             charge(shared ? FairShare.NO_ACCOUNT : account, added * INDEX_ROW_BYTES);
             return;
         }
-        if (added > 0) {
+        if (added > 0 && !Tombstone.areAllAdded(table, before, after)) {
             grownTables.add(table.name());
         }
         now.forEachChange(old, (key, row) -> {

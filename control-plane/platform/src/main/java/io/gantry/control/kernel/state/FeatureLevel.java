@@ -131,7 +131,10 @@ public enum FeatureLevel {
         /** A volume can be in Ceph. */
         CEPH_VOLUMES(V4),
         /** A user's task gets no volume or snapshot of a managed service. */
-        HIDDEN_VOLUMES(V4);
+        HIDDEN_VOLUMES(V4),
+
+        /** A quota admits the rows that record a deletion. */
+        TOMBSTONES_ABOVE_QUOTA(V5);
 
         private final FeatureLevel since;
 

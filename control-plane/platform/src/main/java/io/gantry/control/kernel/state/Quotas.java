@@ -90,6 +90,11 @@ public final class Quotas {
             Table<?, ?> table = quota.table();
             Reply.Rejected rejection =
                     validate(tx, table.name(), tx.get(table).size(), quota.defaultMax(), quota.errorCode());
+            if (rejection != null
+                    && tx.has(Feature.TOMBSTONES_ABOVE_QUOTA)
+                    && Tombstone.areAllAdded(table, tx.before(), tx)) {
+                continue;
+            }
             if (rejection == null && table.scope() == Table.Scope.INSTALLATION) {
                 rejection = validateShare(tx, quota);
             }

@@ -1,8 +1,10 @@
 package io.gantry.control.services.s3.core;
 
+import io.gantry.control.kernel.state.Tombstone;
 import io.gantry.control.kernel.state.View;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +17,8 @@ public record ObjectRow(
         String versionId,
         long modifiedMillis,
         @Nullable ObjectData data,
-        ObjectAttributes attributes) {
+        ObjectAttributes attributes)
+        implements Tombstone {
     /** The id of a version that was written while versioning was not enabled. */
     public static final String NULL_ID = "null";
 
@@ -34,6 +37,18 @@ public record ObjectRow(
 
     public Instant modified() {
         return Instant.ofEpochSecond(modifiedMillis / 1000);
+    }
+
+    /** Whether this is a delete marker whose next older version is an object. */
+    @Override
+    public boolean hidesRowIn(View view) {
+        return data == null
+                && view.get(S3State.OBJECTS)
+                        .streamFrom(position)
+                        .skip(1)
+                        .limit(1)
+                        .map(Map.Entry::getValue)
+                        .anyMatch(older -> older.position.hasSameKey(position) && older.data != null);
     }
 
     /** A version by its id, or the latest if the id is null. */
