@@ -4,13 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code gantry members} on an installation of {@code gantry up}. */
 @Tag("storage")
@@ -64,6 +75,45 @@ class LocalMembersIT {
         } finally {
             gantry.run("down", "--wipe");
         }
+    }
+
+    @Test
+    void theOnlyNodeLeavesItsObjectsToItsReplacement(@TempDir Path directory) throws Exception {
+        GantryScript gantry = script(directory);
+        var content = new byte[20 << 20];
+        new Random(1).nextBytes(content);
+        try {
+            up(gantry);
+            try (S3Client s3 = s3(gantry)) {
+                s3.createBucket(r -> r.bucket("files"));
+                s3.putObject(r -> r.bucket("files").key("a"), RequestBody.fromBytes(content));
+            }
+
+            assertSucceeds(gantry.run("members", "replace", "n1", "n2"));
+
+            assertThat(directory.resolve("home/data/n1")).doesNotExist();
+            try (S3Client s3 = s3(gantry)) {
+                assertThat(s3.getObjectAsBytes(r -> r.bucket("files").key("a")).asByteArray())
+                        .isEqualTo(content);
+            }
+        } finally {
+            gantry.run("down", "--wipe");
+        }
+    }
+
+    private static S3Client s3(GantryScript gantry) throws Exception {
+        Map<String, String> variables = Pattern.compile("(AWS_\\w+)='?([^'\\s]+)")
+                .matcher(gantry.run("env").output())
+                .results()
+                .collect(Collectors.toMap(each -> each.group(1), each -> each.group(2)));
+        return S3Client.builder()
+                .region(Region.US_EAST_1)
+                .endpointOverride(URI.create(variables.get("AWS_ENDPOINT_URL")))
+                .forcePathStyle(true)
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                        variables.get("AWS_ACCESS_KEY_ID"), variables.get("AWS_SECRET_ACCESS_KEY"))))
+                .httpClient(UrlConnectionHttpClient.create())
+                .build();
     }
 
     private static GantryScript script(Path directory) {

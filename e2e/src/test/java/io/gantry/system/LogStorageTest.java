@@ -127,7 +127,14 @@ class LogStorageTest {
     void callsBetweenNodesAcceptOnlyTheRootKey() throws Exception {
         start(0, 1, Map.of("GANTRY_AUTH", "none"));
         createGroup();
-        for (String call : List.of("blob", "blob-copy", "event-copies", "exchange-encryption-keys", "log-queries")) {
+        for (String call : List.of(
+                "blob",
+                "blob-copy",
+                "blob-list",
+                "sync-data",
+                "event-copies",
+                "exchange-encryption-keys",
+                "log-queries")) {
             assertThat(post(call, "AKIDOTHER")).as(call).contains("Only the root key");
             assertThat(post(call, KEY)).as(call).doesNotContain("Only the root key");
         }

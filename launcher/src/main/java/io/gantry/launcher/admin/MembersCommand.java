@@ -12,6 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists and changes the nodes of a control plane. */
@@ -122,11 +123,14 @@ public final class MembersCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = {
                 "Remove a node.",
-                "A leader transfers leadership first. The node's process exits, and its data cannot be reused."
+                "The other nodes first copy its data, and a leader transfers leadership. The node's process exits, and its data cannot be reused."
             })
     static final class Remove implements Callable<Integer> {
         @Mixin
         private final RemoteOptions remote = new RemoteOptions();
+
+        @Option(names = "--force", description = "go on even if the other nodes cannot copy all its data")
+        private boolean force;
 
         @Parameters(paramLabel = "ID", description = "node id, such as n4")
         private String id = "";
@@ -135,9 +139,9 @@ public final class MembersCommand implements Runnable {
         public Integer call() {
             var progress = new Progress(System.out);
             if (isLocal(remote, id)) {
-                local(remote, progress, id).remove(id);
+                local(remote, progress, id).remove(id, force);
             } else {
-                new Membership(remote.open(), progress).remove(id);
+                new Membership(remote.open(), progress).remove(id, force);
             }
             return 0;
         }
@@ -155,6 +159,9 @@ public final class MembersCommand implements Runnable {
         @Mixin
         private final RemoteOptions remote = new RemoteOptions();
 
+        @Option(names = "--force", description = "go on even if the other nodes cannot copy all its data")
+        private boolean force;
+
         @Parameters(index = "0", paramLabel = "OLD", description = "the node to replace, such as n2")
         private String old = "";
 
@@ -169,9 +176,9 @@ public final class MembersCommand implements Runnable {
             Newcomer node = Newcomer.parse(newcomer);
             var progress = new Progress(System.out);
             if (node.isLocal()) {
-                local(remote, progress, node.id()).replace(old, node.id());
+                local(remote, progress, node.id()).replace(old, node.id(), force);
             } else {
-                new Membership(remote.open(), progress).replace(old, node.id(), node.address());
+                new Membership(remote.open(), progress).replace(old, node.id(), node.address(), force);
             }
             return 0;
         }

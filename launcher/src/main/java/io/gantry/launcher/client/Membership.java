@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -92,24 +93,29 @@ public final class Membership {
     }
 
     public void add(String id, String address) {
-        change("members-add", object().put("id", id).put("address", address));
+        ApiClient leader = change("members-add", object().put("id", id).put("address", address));
         progress.done("%s (%s) is a member".formatted(id, address));
+        sync(leader);
     }
 
-    public void remove(String id) {
-        change("members-remove", object().put("id", id));
+    /** @param force whether the node leaves even if the others lack some of its data */
+    public void remove(String id, boolean force) {
+        change("members-remove", object().put("id", id).put("force", force));
         progress.done(id + " is no member any more");
     }
 
     /** In one step where there are nodes enough for it. */
-    public void replace(String old, String id, String address) {
+    public void replace(String old, String id, String address, boolean force) {
         if (size() < 3) {
             add(id, address);
-            remove(old);
+            remove(old, force);
             return;
         }
-        change("members-replace", object().put("old", old).put("id", id).put("address", address));
+        ApiClient leader = change(
+                "members-replace",
+                object().put("old", old).put("id", id).put("address", address).put("force", force));
         progress.done("%s (%s) is a member in place of %s".formatted(id, address, old));
+        sync(leader);
     }
 
     /**
@@ -130,16 +136,50 @@ public final class Membership {
         return JsonMapper.shared().createObjectNode();
     }
 
-    private void change(String name, JsonNode request) {
+    /** Returns the leader that made the change. */
+    private ApiClient change(String name, ObjectNode request) {
+        request.put("token", UUID.randomUUID().toString());
         for (int attempt = 0; attempt < LEADERS; attempt++) {
             LeaderClient.Reply reply = leaderClient.call(name, request);
+            while (reply.body().has("copying")) {
+                reportCopying(reply.body().path("copying"));
+                reply = leaderClient.call(name, request);
+            }
             if (reply.body().path("begun").asBoolean()) {
                 await(reply.leader().api());
-                return;
+                return reply.leader().api();
             }
             progress.done(reply.body().path("leader").asString("") + " leads now");
         }
         throw new Failure("Leadership changes too often at the moment; try again.");
+    }
+
+    /** Waits until a new member has the blobs too. It would copy them by itself, so a failure is only reported. */
+    private void sync(ApiClient leader) {
+        ObjectNode request = object().put("token", UUID.randomUUID().toString());
+        try {
+            JsonNode nodes;
+            do {
+                nodes = leader.operate("members-sync", request);
+            } while (reportCopying(nodes));
+            nodes.forEachEntry((id, node) -> node.path("error")
+                    .stringValueOpt()
+                    .ifPresent(error -> progress.done("%s still lacks data: %s".formatted(id, error))));
+        } catch (ApiClient.RefusedException | Failure unavailable) {
+            progress.done("the new member may still be copying data: " + unavailable.getMessage());
+        }
+    }
+
+    /** Returns whether any node is still copying. The node that answers waits a moment for that to end. */
+    private boolean reportCopying(JsonNode nodes) {
+        List<String> copying = nodes.propertyStream()
+                .filter(node -> !node.getValue().path("finished").asBoolean())
+                .map(node -> "%s is copying data, %d blobs left"
+                        .formatted(
+                                node.getKey(), node.getValue().path("remaining").asInt()))
+                .toList();
+        copying.forEach(progress::done);
+        return !copying.isEmpty();
     }
 
     private void await(ApiClient leader) {

@@ -140,7 +140,7 @@ public final class LeaveCommand implements Callable<Integer> {
             }
             var own = List.of(NodeSetup.url(NodeSetup.address(config)));
             new Membership(new Remote(node.http(), own, key, config.region()), service.progress())
-                    .remove(config.node());
+                    .remove(config.node(), force);
         } catch (RuntimeException failure) {
             if (!force) {
                 throw new Failure(

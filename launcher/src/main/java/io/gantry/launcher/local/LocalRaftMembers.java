@@ -8,6 +8,8 @@ import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.Progress;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,7 +35,7 @@ public final class LocalRaftMembers {
         });
     }
 
-    public void remove(String id) {
+    public void remove(String id, boolean force) {
         Exclusive.run(layout, () -> {
             var session = Session.open(layout);
             LocalProcess node = session.installation().member(id);
@@ -41,23 +43,23 @@ public final class LocalRaftMembers {
             // An interrupted change can leave a node here that is not a member.
             boolean leftover = session.installation().names().contains(id) && !membership.includes(id);
             if (leftover) {
-                progress.done(id + " is not a member; deleting its files");
+                progress.done(id + " is not a member");
             } else {
-                membership.remove(id);
+                membership.remove(id, force);
             }
             save(session, session.installation().without(id));
-            end(session, node);
+            end(session, node, force || leftover);
         });
     }
 
-    public void replace(String old, String id) {
+    public void replace(String old, String id, boolean force) {
         Exclusive.run(layout, () -> {
             var session = Session.open(layout);
             LocalProcess leaving = session.installation().member(old);
             LocalProcess node = start(session, id);
-            attempt(session, node, membership -> membership.replace(old, id, address(node)));
+            attempt(session, node, membership -> membership.replace(old, id, address(node), force));
             save(session, session.installation().with(id).without(old));
-            end(session, leaving);
+            end(session, leaving, force);
         });
     }
 
@@ -139,10 +141,20 @@ public final class LocalRaftMembers {
     }
 
     /** A node that was removed ends by itself, but one that hangs shall not stay. */
-    private void end(Session session, LocalProcess node) {
+    private void end(Session session, LocalProcess node, boolean mayHaveOnlyCopy) {
         ProcessId process = session.supervisor().find(node);
         if (process != null && ended(process)) {
             progress.done(node.name() + " ended by itself");
+        }
+        if (mayHaveOnlyCopy && Files.exists(layout.data(node))) {
+            Path kept = layout.data(node).resolveSibling(node.name() + "-removed-" + System.currentTimeMillis());
+            try {
+                Files.move(layout.data(node), kept);
+            } catch (IOException failed) {
+                throw new Failure(
+                        "The data of %s cannot be moved aside: %s".formatted(node.name(), failed.getMessage()), failed);
+            }
+            progress.done("kept its data in " + kept);
         }
         stop(session, node);
     }

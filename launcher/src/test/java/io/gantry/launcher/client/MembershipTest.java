@@ -57,14 +57,14 @@ class MembershipTest {
     @Test
     void aChangeWaitsForASlowLeader() {
         delayMillis = LEADER_DELAY_MILLIS;
-        membership.remove("n2");
+        membership.remove("n2", false);
         assertThat(output.toString(UTF_8)).contains("n2 is no member any more");
     }
 
     @Test
     void aChangeGoesToTheSuccessorOfADeadLeader() throws IOException {
         staleLeaders.add(serve(HttpExchange::close));
-        membership.remove("n2");
+        membership.remove("n2", false);
         assertThat(output.toString(UTF_8)).contains("n2 is no member any more");
     }
 
@@ -80,7 +80,7 @@ class MembershipTest {
     void aRejectionByTheLeaderIsNotRetried() throws IOException {
         String leader = serve(exchange -> reply(exchange, 409, "{\"message\": \"no quorum\"}"));
         staleLeaders.addAll(List.of(leader, leader));
-        assertThatThrownBy(() -> membership.remove("n2"))
+        assertThatThrownBy(() -> membership.remove("n2", false))
                 .isInstanceOf(ApiClient.RefusedException.class)
                 .hasMessageContaining("no quorum");
     }

@@ -25,10 +25,21 @@ public final class RaftMemberCalls {
      */
     private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Copies the blobs and keys between the members. A request's {@code token} names a pass that it follows. */
+    public interface Handoff {
+        /** Null once the others hold the data of a node that is to leave; until then, the progress of each. */
+        @Nullable JsonNode pending(String leaving, int membersAfter, JsonNode request);
+
+        /** Lets each member copy what it lacks, and returns the progress of each. */
+        JsonNode sync(JsonNode request);
+    }
+
     private final Membership membership;
     private final PeerClient client;
+    private final Handoff handoff;
 
-    public RaftMemberCalls(Membership membership, PeerClient client) {
+    public RaftMemberCalls(Membership membership, PeerClient client, Handoff handoff) {
+        this.handoff = handoff;
         this.membership = membership;
         this.client = client;
     }
@@ -44,8 +55,10 @@ public final class RaftMemberCalls {
                 "members-remove",
                 request -> {
                     String id = text(request, "id");
-                    return begun(() -> membership.remove(id));
+                    return afterHandoff(id, null, request, () -> membership.remove(id));
                 },
+                "members-sync",
+                handoff::sync,
                 "members-replace",
                 this::replace);
     }
@@ -106,7 +119,21 @@ public final class RaftMemberCalls {
         String old = text(request, "old");
         Peer newcomer = newcomer(request);
         checkWaiting(newcomer);
-        return begun(() -> membership.replace(old, newcomer.raft()));
+        return afterHandoff(old, newcomer.raft(), request, () -> membership.replace(old, newcomer.raft()));
+    }
+
+    private JsonNode afterHandoff(
+            String leaving, RaftConfig.@Nullable Peer newcomer, JsonNode request, Supplier<@Nullable String> change) {
+        try {
+            membership.validateDeparture(leaving, newcomer);
+        } catch (MembershipRefused refused) {
+            throw OperatorRefused.conflict(refused.getMessage() + ".");
+        }
+        int membersAfter = membership.peers().size() - (newcomer == null ? 1 : 0);
+        JsonNode pending = handoff.pending(leaving, membersAfter, request);
+        return pending == null
+                ? begun(change)
+                : JsonMapper.shared().createObjectNode().put("begun", false).set("copying", pending);
     }
 
     private static JsonNode begun(Supplier<@Nullable String> change) {

@@ -58,7 +58,7 @@ class RaftMemberCallsTest {
                     .createObjectNode()
                     .put("id", "new")
                     .put("address", "127.0.0.1:" + server.getAddress().getPort());
-            return new RaftMemberCalls(membership, client)
+            return new RaftMemberCalls(membership, client, null)
                     .byName()
                     .get("members-add")
                     .answer(request);

@@ -51,6 +51,10 @@ final class Trio implements AutoCloseable {
         Check.present(running.remove(number), number).close();
     }
 
+    boolean runs(int number) {
+        return running.containsKey(number);
+    }
+
     ControlNode node(int number) {
         return Check.present(running.get(number), number);
     }

@@ -54,6 +54,9 @@ public final class AuditLog implements AutoCloseable {
             "event-copies",
             "blob",
             "blob-copy",
+            "blob-list",
+            "sync-data",
+            "members-sync",
             "log-queries",
             "audit");
 

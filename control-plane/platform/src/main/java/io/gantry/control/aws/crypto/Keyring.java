@@ -74,7 +74,7 @@ public final class Keyring {
             return require(inUse);
         }
         if (store.read().isEmpty()) {
-            merge(peers.exchange(List.of()).keys());
+            copyFromPeers();
         }
         EncryptionKey key = firstOrGenerate();
         Exchange exchange = peers.exchange(List.of(key));
@@ -119,6 +119,13 @@ public final class Keyring {
         } finally {
             writing.unlock();
         }
+    }
+
+    /** Copies the keys of the other nodes, and returns how many of those did not answer. */
+    public int copyFromPeers() {
+        Exchange exchange = peers.exchange(List.of());
+        merge(exchange.keys());
+        return exchange.asked() - exchange.answered();
     }
 
     /** The key of a fingerprint, copied from another node if this one lacks it. */

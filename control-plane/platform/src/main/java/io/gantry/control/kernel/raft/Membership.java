@@ -168,6 +168,17 @@ public final class Membership {
         return successor;
     }
 
+    /**
+     * Validates what {@link #remove} or {@link #replace} would, and begins nothing.
+     *
+     * @param newcomer null for a removal
+     */
+    public void validateDeparture(String id, RaftConfig.@Nullable Peer newcomer) {
+        checkLeading();
+        RaftMemberRules rules = rules(group.members());
+        var _ = newcomer == null ? rules.without(id) : rules.replacing(id, Group.peer(newcomer));
+    }
+
     private void checkLeading() {
         if (!group.division().getInfo().isLeaderReady()) {
             RaftPeerId leader = group.leader();
