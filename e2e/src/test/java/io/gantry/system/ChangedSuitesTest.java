@@ -65,7 +65,7 @@ final class ChangedSuitesTest {
                         "fuzz",
                         "tools",
                         "maintenance",
-                        "release",
+                        "upgrades",
                         "simulation",
                         "mutants1",
                         "mutants2");

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 
 /** Stops the real release 0.3.0, whose queues are in ElasticMQ, and starts this release on its data. */
-@Tag("release")
+@Tag("upgrades")
 final class QueueUpgradeIT {
     private static final String OLD_SERVICE = "sqs-000000000000-us-east-1-1";
 

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
  * clients call a Fargate service through a balancer and through Service Connect, a database, a queue and the API. Each
  * mix of releases replaces the service's tasks.
  */
-@Tag("release")
+@Tag("upgrades")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class RollingUpgradeIT extends BalancedSite {
     private static final String CALLER = "caller";

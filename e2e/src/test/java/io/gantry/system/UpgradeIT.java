@@ -35,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Upgrades installations of the real releases that cannot run beside this one, and checks that their processes and
  * those of this release refuse each other.
  */
-@Tag("release")
+@Tag("upgrades")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class UpgradeIT extends BalancedSite {
     /** Longer than a lease, after which a guard ends the tasks of a worker that has not renewed it. */

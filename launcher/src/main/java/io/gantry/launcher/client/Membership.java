@@ -98,7 +98,7 @@ public final class Membership {
         sync(leader);
     }
 
-    /** @param force whether the node leaves even if the others lack some of its data */
+    /** With {@code force}, the node leaves even if the others lack some of its data. */
     public void remove(String id, boolean force) {
         change("members-remove", object().put("id", id).put("force", force));
         progress.done(id + " is no member any more");

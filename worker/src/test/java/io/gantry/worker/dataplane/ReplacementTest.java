@@ -202,12 +202,12 @@ final class ReplacementTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("upgrades")
     void noRequestFailsWhileTwoBuildsTakeOverFromRelease040() throws Exception {
         String tools = System.getenv()
                 .getOrDefault("GANTRY_TEST_TOOLS", System.getProperty("user.home") + "/.cache/gantry/test-tools");
         Path jar = Path.of(tools, "release-0.4.0/distribution/lib/gantry-worker.jar");
-        assertThat(jar).as("built by ./gantry test --suite release").isRegularFile();
+        assertThat(jar).as("built by ./gantry test --suite upgrades").isRegularFile();
         takeOverTwiceFrom(jar.toString());
     }
 
