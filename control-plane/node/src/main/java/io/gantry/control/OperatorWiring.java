@@ -58,7 +58,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         CommandLog commands = context.commands();
         RandomGenerator random = context.random();
         var sync = new DataSync(context, node.peerCalls, state -> Modules.blobs(modules, state));
-        var members = new RaftMemberCalls(raft.membership(), node.peerClient, new DataHandoff(raft.membership(), sync));
+        var members = new RaftMemberCalls(raft.membership(), node.peerClient, new DataHandoff(node.peerCalls, sync));
         Map<String, OperatorCall> calls = new HashMap<>(members.byName());
         calls.putAll(sync.byName());
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));

@@ -4,6 +4,7 @@ import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Upgrades an installation whose nodes are too old to run beside this release: stops all processes, but no task, and
@@ -28,10 +29,13 @@ public final class FullRestart {
 
     private static List<LocalProcess> outdatedNodes(Session session) {
         return session.supervisor().running(session.installation().controlPlane()).stream()
-                .filter(node -> session.pages().status(node) instanceof NodeStatus status
-                        && status.knownLevel() instanceof Integer level
-                        && !FeatureLevel.MINIMUM.isIn(level))
+                .filter(node -> isOutdated(session.pages().status(node)))
                 .toList();
+    }
+
+    private static boolean isOutdated(@Nullable NodeStatus status) {
+        Integer level = status == null ? null : status.knownLevel();
+        return level != null && !FeatureLevel.MINIMUM.isIn(level);
     }
 
     public static void run(Session session, Progress progress) {

@@ -2,7 +2,6 @@ package io.gantry.control.peer;
 
 import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.RaftMemberCalls;
-import io.gantry.control.kernel.raft.Membership;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.peer.DataSync.Progress;
 import java.util.List;
@@ -18,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Lets a node leave only when the others hold its blobs and keys. What is written meanwhile is on a majority of the
  * members, so also on one that remains. With {@code force}, they copy what they can, and what they cannot is ignored.
  */
-public record DataHandoff(Membership membership, DataSync sync) implements RaftMemberCalls.Handoff {
+public record DataHandoff(PeerCalls peers, DataSync sync) implements RaftMemberCalls.Handoff {
     @Override
     public @Nullable JsonNode pending(String leaving, int membersAfter, JsonNode request) {
         Map<String, Progress> progress = syncAllBut(leaving, request);
@@ -34,7 +33,7 @@ public record DataHandoff(Membership membership, DataSync sync) implements RaftM
     }
 
     private Map<String, Progress> syncAllBut(String leaving, JsonNode request) {
-        List<Peer> others = Peer.allOf(membership).stream()
+        List<Peer> others = peers.members().stream()
                 .filter(peer -> !peer.id().equals(leaving))
                 .toList();
         return new TreeMap<>(

@@ -9,6 +9,7 @@ import io.gantry.common.net.TestPorts;
 import io.gantry.control.kernel.raft.Nodes;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.peer.DataHandoff;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,7 +59,7 @@ class RaftMemberCallsTest {
                     .createObjectNode()
                     .put("id", "new")
                     .put("address", "127.0.0.1:" + server.getAddress().getPort());
-            return new RaftMemberCalls(membership, client, null)
+            return new RaftMemberCalls(membership, client, new DataHandoff(null, null))
                     .byName()
                     .get("members-add")
                     .answer(request);
