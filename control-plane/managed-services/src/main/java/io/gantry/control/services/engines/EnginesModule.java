@@ -6,8 +6,10 @@ import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.stream.TaskCommands;
+import io.gantry.control.services.engines.controller.ExecTransport;
 import io.gantry.control.services.engines.controller.Prober;
 import io.gantry.control.services.engines.controller.ServerController;
+import io.gantry.control.services.engines.controller.ServerSecrets;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.ServerOwner;
 import java.time.Duration;
@@ -37,6 +39,9 @@ public record EnginesModule(
                         PERIOD,
                         state -> owners.stream().anyMatch(owner -> owner.isUsed(state)),
                         false,
-                        () -> new ServerController(owners, new Prober(node, commands, tls), images))));
+                        () -> new ServerController(
+                                owners,
+                                new Prober(node, new ExecTransport(commands), new ServerSecrets(node, tls)),
+                                images))));
     }
 }
