@@ -25,6 +25,7 @@ final class KernelState {
         CallResults.declare(schema);
         AccountKeys.declare(schema);
         RootKeys.declare(schema);
+        LostHistory.declare(schema);
     }
 
     private static Reply found(Tx tx, Command.FoundRealm found) {

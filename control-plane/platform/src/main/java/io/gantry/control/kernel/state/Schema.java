@@ -14,6 +14,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ public final class Schema {
     private final Map<Class<?>, Handler> handlers = new HashMap<>();
     private final Map<String, DeadlineHandler> deadlines = new LinkedHashMap<>();
     private final List<Consumer<Tx>> restoreHandlers = new ArrayList<>();
-    private final List<Function<View, List<Command>>> recoveryPlans = new ArrayList<>();
+    private final List<Function<State, List<Command>>> recoveryPlans = new ArrayList<>();
     private final List<Consumer<Tx>> commitHandlers = new ArrayList<>();
     private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators = new LinkedHashMap<>();
 
@@ -159,10 +160,13 @@ public final class Schema {
         return null;
     }
 
-    List<Command> afterRecovery(View region) {
-        return recoveryPlans.stream()
-                .flatMap(plan -> plan.apply(region).stream())
-                .toList();
+    List<Command> afterRecovery(State region) {
+        return recoveryPlans.stream().flatMap(plan -> commandsOf(plan, region)).toList();
+    }
+
+    private Stream<Command> commandsOf(Function<State, List<Command>> plan, State region) {
+        return plan.apply(region).stream()
+                .filter(command -> levelOf(command) <= Math.max(region.level(), FeatureLevel.V4.number()));
     }
 
     /** Receives the declarations of the services. */
@@ -224,10 +228,13 @@ public final class Schema {
             return this;
         }
 
-        /** Applies commands in each account and region after a restore, or a recovery from one node. */
-        public Builder onLostHistory(Function<View, List<Command>> commands) {
+        /**
+         * Applies commands in each account and region after a restore, or a recovery from one node. They are planned
+         * from the state that survived. One from level 5 on is left out if that state has a lower level.
+         */
+        public Builder onLostHistory(Function<State, List<Command>> commands) {
             schema.recoveryPlans.add(commands);
-            return onRestore(tx -> commands.apply(tx).forEach(tx::apply));
+            return onRestore(tx -> schema.commandsOf(commands, tx.before()).forEach(tx::apply));
         }
 
         /** Runs a handler in each account and region before the first command after a restore. */
