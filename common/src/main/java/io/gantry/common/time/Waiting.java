@@ -19,4 +19,9 @@ public interface Waiting {
      */
     <T> T await(CompletableFuture<T> future, long limit, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException;
+
+    /** Waits without a limit, as {@link CompletableFuture#join} does. */
+    default <T> T join(CompletableFuture<T> future) {
+        return future.join();
+    }
 }

@@ -74,6 +74,9 @@ import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.S3AccessLogs;
 import io.gantry.control.services.engines.EnginesModule;
 import io.gantry.control.services.engines.ManagedResourceGuard;
+import io.gantry.control.services.engines.controller.ExecTransport;
+import io.gantry.control.services.engines.controller.Prober;
+import io.gantry.control.services.engines.controller.ServerSecrets;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.ServerOwner;
 import io.gantry.control.services.eventbridge.EventBridgeModule;
@@ -247,7 +250,11 @@ public final class Modules implements Schema.Source {
         return Stream.of(
                 new RdsModule(node, tasks, choices.dnsDomain()),
                 new ElastiCacheModule(node, choices.tls(), choices.dnsDomain()),
-                new EnginesModule(node, tasks, choices.tls(), choices.engines().images(), SERVER_OWNERS),
+                new EnginesModule(
+                        node,
+                        new Prober(node, new ExecTransport(tasks), new ServerSecrets(node, choices.tls())),
+                        choices.engines().images(),
+                        SERVER_OWNERS),
                 new SqsModule(node, tasks, choices.engines()),
                 new LambdaModule(
                         node,

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,12 +76,23 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      */
     public static NodeLogic start(
             NodeContext node, Clock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
+        return start(node, logClock, commonLevel, choices, UnaryOperator.identity());
+    }
+
+    /** The same for the simulator, which replaces the modules that would reach into containers. */
+    public static NodeLogic start(
+            NodeContext node,
+            Clock logClock,
+            Supplier<CompletableFuture<Integer>> commonLevel,
+            Choices choices,
+            UnaryOperator<ServiceModule> replace) {
         var ecs = new EcsModule(
                 node,
                 choices.ecs(),
                 new Authorizer(node.replica(), node.clock(), Modules.principals()),
                 Optional.ofNullable(choices.acme()).map(AcmeSettings::domains).orElse(List.of()));
-        List<ServiceModule> modules = Modules.of(node, ecs, choices);
+        List<ServiceModule> modules =
+                Modules.of(node, ecs, choices).stream().map(replace).toList();
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

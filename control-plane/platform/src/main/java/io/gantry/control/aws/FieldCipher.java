@@ -57,12 +57,12 @@ public final class FieldCipher {
         this.keyring = node.keyring();
         this.state = () -> node.replica().state().in(region);
         this.writer = new Writer(node, command -> {
-            var committed = (node.replica().state().isHome(region)
-                            ? node.commands()
-                            : node.commands().within(region))
-                    .submit(command)
-                    .join();
-            node.replica().await(committed.index()).join();
+            var committed = node.waiting()
+                    .join((node.replica().state().isHome(region)
+                                    ? node.commands()
+                                    : node.commands().within(region))
+                            .submit(command));
+            node.waiting().join(node.replica().await(committed.index()));
             return committed.reply();
         });
     }

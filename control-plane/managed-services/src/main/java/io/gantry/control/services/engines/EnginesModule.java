@@ -4,12 +4,8 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
-import io.gantry.control.kernel.tls.NodeTls;
-import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.controller.ExecTransport;
 import io.gantry.control.services.engines.controller.Prober;
 import io.gantry.control.services.engines.controller.ServerController;
-import io.gantry.control.services.engines.controller.ServerSecrets;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.ServerOwner;
 import java.time.Duration;
@@ -22,11 +18,7 @@ import java.util.Map;
  * @param images those that the operator has chosen
  */
 public record EnginesModule(
-        NodeContext node,
-        TaskCommands commands,
-        NodeTls tls,
-        Map<Engine.Version, String> images,
-        List<ServerOwner> owners)
+        NodeContext node, Prober prober, Map<Engine.Version, String> images, List<ServerOwner> owners)
         implements ServiceModule {
     private static final Duration PERIOD = Duration.ofMillis(500);
 
@@ -39,9 +31,6 @@ public record EnginesModule(
                         PERIOD,
                         state -> owners.stream().anyMatch(owner -> owner.isUsed(state)),
                         false,
-                        () -> new ServerController(
-                                owners,
-                                new Prober(node, new ExecTransport(commands), new ServerSecrets(node, tls)),
-                                images))));
+                        () -> new ServerController(owners, prober, images))));
     }
 }

@@ -10,7 +10,6 @@ import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.migration.ImportPlan;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 
 /** Gives the queues of an account and region a store with the operator's settings. */
 public record StoreController(Queues queues, EngineSettings settings) implements BlockingStep {
@@ -36,6 +35,9 @@ public record StoreController(Queues queues, EngineSettings settings) implements
         } else {
             SqsState.RETIRED.list(state, "").forEach(each -> commands.add(SqsState.RETIRED.deletion(each.id())));
         }
-        commands.stream().map(scope.commands()::submit).toList().forEach(CompletableFuture::join);
+        commands.stream()
+                .map(scope.commands()::submit)
+                .toList()
+                .forEach(scope.node().waiting()::join);
     }
 }
