@@ -13,6 +13,7 @@ import io.gantry.launcher.admin.WorkersCommand;
 import io.gantry.launcher.backup.BackupCommand;
 import io.gantry.launcher.backup.RecoverCommand;
 import io.gantry.launcher.backup.SnapshotCommand;
+import io.gantry.launcher.backup.UnknownVolumesCommand;
 import io.gantry.launcher.chaos.ChaosCommand;
 import io.gantry.launcher.chaos.InterruptCommand;
 import io.gantry.launcher.chaos.KillCommand;
@@ -95,7 +96,12 @@ final class GantryCommand implements Runnable {
                     ControlPlaneCommand.class,
                     WorkerCommand.class),
             new CommandGroup("Manage keys and TLS", KeysCommand.class, TlsCommand.class),
-            new CommandGroup("Back up and recover", BackupCommand.class, SnapshotCommand.class, RecoverCommand.class),
+            new CommandGroup(
+                    "Back up and recover",
+                    BackupCommand.class,
+                    SnapshotCommand.class,
+                    RecoverCommand.class,
+                    UnknownVolumesCommand.class),
             new CommandGroup(
                     "Test failures and measure",
                     ChaosCommand.class,

@@ -1,6 +1,7 @@
 package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.KnownTask;
+import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.ServiceTask;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
@@ -391,7 +392,8 @@ final class TaskDriver implements WorkerTasks {
         return state.tasks()
                 .values()
                 .filter(task -> !task.removed())
-                .map(task -> new KnownTask(task.arn(), task.status().name()))
+                .map(task -> new KnownTask(
+                        task.arn(), task.status().name(), task.stopWanted() ? null : ServiceTask.of(task.spec())))
                 .toList();
     }
 

@@ -16,10 +16,12 @@ import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
+import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A frame of the agent communication channel. The wire's {@code type} is the record's name. */
@@ -245,11 +247,51 @@ public sealed interface AcsMessage {
          * A task that the worker knows.
          *
          * @param status PENDING, RUNNING or STOPPED
+         * @param ofService null unless the task belongs to a service and is meant to run
          */
-        public record KnownTask(String taskArn, String status) {
+        public record KnownTask(
+                String taskArn, String status, @Nullable ServiceTask ofService) {
             public KnownTask {
                 requireNonNull(taskArn, "taskArn");
                 requireNonNull(status, "status");
+            }
+
+            public KnownTask(String taskArn, String status) {
+                this(taskArn, status, null);
+            }
+        }
+
+        /**
+         * What a restored control plane needs to adopt a task.
+         *
+         * @param definition {@code family:revision}
+         * @param address its private address, if it uses awsvpc
+         */
+        public record ServiceTask(
+                String service,
+                String definition,
+                @Nullable String address,
+                @Nullable VolumeKey volume) {
+            public ServiceTask {
+                requireNonNull(service, "service");
+                requireNonNull(definition, "definition");
+            }
+
+            /** Null for a task that belongs to no service. */
+            public static @Nullable ServiceTask of(AcsTask task) {
+                if (task.serviceName() == null) {
+                    return null;
+                }
+                String address = task.elasticNetworkInterfaces().stream()
+                        .flatMap(each -> each.ipv4Addresses().stream())
+                        .flatMap(each -> Stream.ofNullable(each.privateAddress()))
+                        .findFirst()
+                        .orElse(null);
+                VolumeKey volume = task.volumes().stream()
+                        .flatMap(each -> Stream.ofNullable(each.ebsKey()))
+                        .findFirst()
+                        .orElse(null);
+                return new ServiceTask(task.serviceName(), task.family() + ':' + task.version(), address, volume);
             }
         }
     }

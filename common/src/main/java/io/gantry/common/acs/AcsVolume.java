@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.gantry.common.model.FileSystemMount;
 import io.gantry.common.volume.VolumeKey;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,15 @@ public record AcsVolume(
     /** What an EFS volume mounts; null for any other volume. */
     public @Nullable FileSystemMount fileSystemMount() {
         return efsVolumeConfiguration == null ? null : efsVolumeConfiguration.gantryMount();
+    }
+
+    /** The copy that an EBS volume mounts; null for any other volume. */
+    public @Nullable VolumeKey ebsKey() {
+        return ebsVolumeConfiguration == null
+                ? null
+                : new VolumeKey(
+                        String.valueOf(ebsVolumeConfiguration.volumeId()),
+                        Objects.requireNonNullElse(ebsVolumeConfiguration.gantryGeneration(), 0L));
     }
 
     /** Where on the machine. */

@@ -46,6 +46,11 @@ public final class IdSource {
         return DEPLOYMENT_BASE + random.nextLong(8 * DEPLOYMENT_BASE);
     }
 
+    /** When the id of a task or worker with this first half was drawn. */
+    public static long millisOf(long high) {
+        return high >>> 16;
+    }
+
     /** 48 bits of milliseconds, then 16 of chance. */
     private long timeOrdered() {
         return (clock.nowMillis() << 16) | (random.nextLong() & 0xFFFFL);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param taskArn the task for which it is mounted; null once that task's containers have stopped
  * @param error why it failed; in other states, the failure that is being retried
  * @param releasedAtMillis for a detached volume in Ceph that the worker has closed, the time at which it was detached
+ * @param local null unless it is available, and on the worker's own disk
  */
 public record VolumeStatus(
         VolumeKey key,
@@ -18,7 +19,25 @@ public record VolumeStatus(
         long sizeBytes,
         @Nullable String taskArn,
         @Nullable String error,
-        @Nullable Long releasedAtMillis) {
+        @Nullable Long releasedAtMillis,
+        @Nullable Local local) {
+
+    /**
+     * What identifies a volume that the control plane does not know.
+     *
+     * @param family that of the task for which it is mounted
+     */
+    public record Local(boolean encrypted, @Nullable String family) {}
+
+    public VolumeStatus(
+            VolumeKey key,
+            State state,
+            long sizeBytes,
+            @Nullable String taskArn,
+            @Nullable String error,
+            @Nullable Long releasedAtMillis) {
+        this(key, state, sizeBytes, taskArn, error, releasedAtMillis, null);
+    }
 
     public VolumeStatus(VolumeKey key, State state, long sizeBytes, @Nullable String taskArn, @Nullable String error) {
         this(key, state, sizeBytes, taskArn, error, null);
@@ -27,6 +46,10 @@ public record VolumeStatus(
     public VolumeStatus {
         requireNonNull(key, "key");
         requireNonNull(state, "state");
+    }
+
+    public VolumeStatus with(Local details) {
+        return new VolumeStatus(key, state, sizeBytes, taskArn, error, releasedAtMillis, details);
     }
 
     /** The states of a volume on a worker. */

@@ -17,6 +17,7 @@ import io.gantry.control.admin.SaveSnapshot;
 import io.gantry.control.admin.SecretsKeyCalls;
 import io.gantry.control.admin.Summary;
 import io.gantry.control.admin.TransferLeadership;
+import io.gantry.control.admin.UnknownVolumeCalls;
 import io.gantry.control.admin.WaiverCalls;
 import io.gantry.control.admin.Why;
 import io.gantry.control.admin.backup.BackupScheduler;
@@ -74,6 +75,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         calls.putAll(new KeyCalls(raft, commands, random).byName());
         calls.putAll(new FaultCalls(raft, commands, catalog.apis(), random).byName());
         calls.putAll(new SecretsKeyCalls(context).byName());
+        calls.putAll(new UnknownVolumeCalls(raft, commands).byName());
         calls.putAll(new WaiverCalls(context, catalog, modules).byName());
         calls.put(
                 "advise",

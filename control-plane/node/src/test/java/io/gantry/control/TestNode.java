@@ -13,6 +13,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.api.ApiCatalog;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.webhook.WebhookClient;
@@ -35,7 +36,10 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.SessionApi;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.engines.EnginesModule;
 import io.gantry.control.services.engines.client.EngineSettings;
+import io.gantry.control.services.engines.controller.ProbeTransport;
+import io.gantry.control.services.engines.controller.Prober;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -96,6 +100,9 @@ public final class TestNode {
     /** Receives each call that the dispatcher has answered. */
     public Consumer<Dispatcher.Answered> observer = _ -> {};
 
+    /** Answers for the members of databases, caches and queues; null to use their workers. */
+    public ProbeTransport probes;
+
     /** The setting skipped-resource-types. */
     public final List<String> skippedTypes = new ArrayList<>();
 
@@ -132,6 +139,30 @@ public final class TestNode {
         this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), null);
     }
 
+    private ServiceModule withProbes(ServiceModule module) {
+        if (!(module instanceof EnginesModule own)) {
+            return module;
+        }
+        ProbeTransport transport = (region, task, update, timeout) ->
+                (probes == null ? own.prober().transport() : probes).probe(region, task, update, timeout);
+        return new EnginesModule(
+                context, new Prober(context, transport, own.prober().secrets()), own.images(), own.owners());
+    }
+
+    /** A node that starts now from a backup of this one. */
+    public TestNode restoredFrom(State backup) {
+        return new TestNode(
+                backup.asRestored(),
+                NodeContext.Storage.inMemory(),
+                null,
+                MachineProvider.NONE,
+                engines,
+                new VirtualTime(time.nowMillis()),
+                null,
+                FeatureLevel.LATEST,
+                context.keyring());
+    }
+
     /** An installation whose other nodes run the previous release. */
     public static TestNode besidePreviousRelease(EngineSettings engines) {
         return new TestNode(
@@ -142,7 +173,8 @@ public final class TestNode {
                 engines,
                 new VirtualTime(),
                 null,
-                FeatureLevel.MINIMUM);
+                FeatureLevel.MINIMUM,
+                Keyring.inMemory());
     }
 
     /** A new installation with an ACME authority. Its clock starts at the real time, which the authority has. */
@@ -165,7 +197,7 @@ public final class TestNode {
             EngineSettings engines,
             VirtualTime time,
             AcmeSettings acme) {
-        this(state, storage, dnsDomain, machines, engines, time, acme, FeatureLevel.LATEST);
+        this(state, storage, dnsDomain, machines, engines, time, acme, FeatureLevel.LATEST, Keyring.inMemory());
     }
 
     private TestNode(
@@ -176,7 +208,8 @@ public final class TestNode {
             EngineSettings engines,
             VirtualTime time,
             AcmeSettings acme,
-            FeatureLevel commonLevel) {
+            FeatureLevel commonLevel,
+            Keyring keyring) {
         this.acme = acme;
         this.engines = engines;
         this.time = time;
@@ -194,7 +227,7 @@ public final class TestNode {
                 new NodeContext.Loops(time, time, time),
                 this::await,
                 storage,
-                Keyring.inMemory());
+                keyring);
         var identity = new InstallationIdentity(REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));
         var ecs = new EcsModule.Settings(
                 new FixedEndpoints(),
@@ -216,7 +249,8 @@ public final class TestNode {
                         Timing.FAST,
                         skippedTypes,
                         engines,
-                        acme));
+                        acme),
+                this::withProbes);
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));

@@ -3,6 +3,7 @@ package io.gantry.launcher.lifecycle;
 import io.gantry.common.doctor.Diagnosis;
 import io.gantry.launcher.admin.TlsCommand;
 import io.gantry.launcher.admin.WaiversCommand;
+import io.gantry.launcher.backup.UnknownVolumesCommand;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.Remote;
@@ -39,6 +40,7 @@ final class RemoteStatusReport {
                 ? new Membership(remote, new Progress(System.out)).table()
                         + ClusterTables.clusters(remote.reader())
                         + WaiversCommand.summary(remote)
+                        + UnknownVolumesCommand.summary(remote)
                         + warnings(remote)
                         + findings(remote)
                 : new QuorumReport(poll, false).text();
@@ -55,6 +57,7 @@ final class RemoteStatusReport {
         json.set("nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
         json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
         json.set("waivers", WaiversCommand.find(operator));
+        json.set("unknownVolumes", UnknownVolumesCommand.find(operator));
         json.set("findings", FindingsText.json(diagnose(operator)));
         return json.set(
                 "warnings", JsonText.tree(warnings(operator).strip().lines().toList()));

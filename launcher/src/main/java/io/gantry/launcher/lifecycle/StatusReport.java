@@ -2,6 +2,7 @@ package io.gantry.launcher.lifecycle;
 
 import io.gantry.control.aws.core.RequestFault;
 import io.gantry.launcher.admin.WaiversCommand;
+import io.gantry.launcher.backup.UnknownVolumesCommand;
 import io.gantry.launcher.chaos.Healing;
 import io.gantry.launcher.chaos.RequestFaultsCommand;
 import io.gantry.launcher.client.Remote;
@@ -55,6 +56,7 @@ final class StatusReport {
         return text
                 + ClusterTables.clusters(chosen.apply(operator).reader())
                 + WaiversCommand.summary(operator)
+                + UnknownVolumesCommand.summary(operator)
                 + RemoteStatusReport.warnings(operator)
                 + RemoteStatusReport.findings(operator);
     }

@@ -86,11 +86,16 @@ public final class Agent {
             if (known == null) {
                 return finish(state, stop ? unknownStop(wanted) : admitted(wanted));
             }
-            if (!stop) {
-                return state;
+            // An order that the task has already carried out means that the control plane has lost its report.
+            if (known.settled()) {
+                return finish(state, known.unreported(TaskStatus.RUNNING));
             }
-            // A stop request for a stopped task means that the control plane has missed its report.
-            return finish(state, known.settled() ? known.unreported() : known.stopping(null));
+            if (stop) {
+                return finish(state, known.stopping(null));
+            }
+            return known.reported() == TaskStatus.RUNNING && known.status() == TaskStatus.RUNNING
+                    ? finish(state, known.unreported(TaskStatus.PENDING))
+                    : state;
         }
 
         private LocalTask admitted(AcsTask wanted) {

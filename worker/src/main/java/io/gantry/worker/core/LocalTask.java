@@ -210,12 +210,12 @@ public record LocalTask(
         return new LocalTask(spec, stopWanted, reason, containers, times, next, removed);
     }
 
-    /** Its end is to be told once more, with everything about its containers. */
-    LocalTask unreported() {
+    /** What came after a status is to be told once more, with everything about its containers. */
+    LocalTask unreported(TaskStatus acknowledged) {
         List<LocalContainer> all = containers.stream()
                 .map(one -> one.told(LocalContainer.Acknowledged.NOTHING))
                 .toList();
-        return with(all).with(new Reports(reportNumber(), null, TaskStatus.RUNNING, null));
+        return with(all).with(new Reports(reportNumber(), inFlight(), acknowledged, null));
     }
 
     /** The same with everything that time is counted from, after the clock was set. */

@@ -27,6 +27,8 @@ public final class ControlPlaneSession {
     private static final Logger log = LoggerFactory.getLogger(ControlPlaneSession.class);
 
     private static final String DEFAULT_CLUSTER = "default";
+    private static final String FORGOTTEN_ADVICE =
+            "if the control plane was restored from a backup that is older than this worker, give it a key from \"gantry workers create-key\"; to make it a new worker, stop it and empty its data directory, which deletes its volumes";
 
     private final SessionParts parts;
     private final AcsChannel acs;
@@ -159,8 +161,7 @@ public final class ControlPlaneSession {
                 }
                 String why = parts.tasks().containerInstanceArn() == null
                         ? code + ": " + message
-                        : "%s: %s (if the control plane has forgotten this worker for".formatted(code, message)
-                                + " good, stop it and empty its data directory)";
+                        : "%s: %s (%s)".formatted(code, message, FORGOTTEN_ADVICE);
                 again(why);
             }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +32,20 @@ final class Attachments {
         LocalTask task = tasks.get().open().get(taskArn);
         if (task != null && task.stoppedAtMillis() == null) {
             for (AcsVolume volume : task.spec().volumes()) {
-                AcsVolume.EbsVolume ebs = volume.ebsVolumeConfiguration();
-                if (ebs != null) {
-                    long generation = Objects.requireNonNullElse(ebs.gantryGeneration(), 0L);
-                    keys.put(volume.name(), new VolumeKey(String.valueOf(ebs.volumeId()), generation));
+                VolumeKey key = volume.ebsKey();
+                if (key != null) {
+                    keys.put(volume.name(), key);
                 }
             }
         }
         return keys;
+    }
+
+    /** The family of the task that has a volume. */
+    @Nullable String familyOfHolder(VolumeKey key) {
+        String holder = holder(key);
+        LocalTask task = holder == null ? null : tasks.get().open().get(holder);
+        return task == null ? null : task.spec().family();
     }
 
     synchronized @Nullable String holder(VolumeKey key) {

@@ -47,6 +47,10 @@ final class VolumeReconciler {
             LocalVolume volume = observe(key, entry.getValue(), creating, snapshotting.contains(key));
             var work = new Work(key, volume.next());
             VolumeStatus status = volume.status(operations.failure(work), cephProblem.apply(key));
+            if (status.state() == VolumeStatus.State.AVAILABLE && !volume.shared()) {
+                status = status.with(
+                        new VolumeStatus.Local(store.encrypted(key).exists(), attachments.familyOfHolder(key)));
+            }
             if (!creating || volume.is(Intent.CREATE)) {
                 statuses.add(status);
             }

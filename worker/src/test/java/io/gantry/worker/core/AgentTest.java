@@ -286,10 +286,30 @@ final class AgentTest {
     }
 
     @Test
+    void anOrderThatWasCarriedOutIsAnsweredWithAllThatWasReported() {
+        AcsTask wanted = task("t1", container("web").build());
+        scenario.running(wanted).acknowledge("t1");
+        TaskReport running = scenario.lastReport();
+
+        scenario.assign(wanted);
+        assertThat(scenario.lastReport().number()).isEqualTo(running.number() + 1);
+        assertThat(scenario.lastReport().status()).isEqualTo(TaskStatus.RUNNING);
+        assertThat(scenario.lastReport().containers()).isEqualTo(running.containers());
+
+        scenario.acknowledge("t1").exited("t1", "web", 7).acknowledge("t1");
+        TaskReport stopped = scenario.lastReport();
+        scenario.assign(wanted);
+        assertThat(scenario.lastReport().number()).isEqualTo(stopped.number() + 1);
+        assertThat(scenario.lastReport().containers()).isEqualTo(stopped.containers());
+        assertThat(scenario.done("start")).hasSize(1);
+    }
+
+    @Test
     void aTaskThatEndedNeverRunsAgain() {
         AcsTask wanted = task("t1", container("web").build());
         scenario.running(wanted).acknowledge("t1").exited("t1", "web", 0).acknowledge("t1");
-        scenario.assign(wanted).advance(Duration.ofHours(4)).assign(wanted);
+        scenario.assign(wanted).acknowledge("t1").advance(Duration.ofHours(4));
+        scenario.assign(wanted).acknowledge("t1");
 
         assertThat(scenario.done("pull")).hasSize(1);
         scenario.advance(Duration.ofHours(28));

@@ -162,6 +162,50 @@ final class QueueServerTest {
         assertThat(tasksOn(second)).hasSize(1);
     }
 
+    /** One round, after the primary has been silent for some seconds. */
+    private void supervise(long silentSeconds, String ofStandby) {
+        var seen = new Observation(Report.NONE, Report.parse(ofStandby.replace(' ', '\n')), silentSeconds * 1_000, 0);
+        Stream.ofNullable(Supervision.next(server(), seen, null, node.time.nowMillis()))
+                .forEach(node::submit);
+    }
+
+    @Test
+    void theStandbyTakesOverFromAnEngineThatRunsWithoutItsWorker() {
+        var second = withStandby();
+        supervise(10, "following=true reaches_primary=true");
+        assertThat(server().primary().worker().id()).as("a slow probe").isEqualTo(first.id);
+
+        first.disconnect();
+        pass(1);
+        supervise(1, "following=true reaches_primary=true");
+        assertThat(server().primary().worker().id())
+                .as("a worker that reconnects")
+                .isEqualTo(first.id);
+        supervise(10, "following=true reaches_primary=true");
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+    }
+
+    @Test
+    void aStandbyWithoutDataDoesNotKeepTheQueuesFromStartingEmpty() {
+        var second = worker();
+        supervise("");
+        String id = server().spec().id();
+        assertThat(server().standby().worker().id()).isEqualTo(second.id);
+        first.crash();
+        pass(90);
+        assertThat(server().server().status().message())
+                .contains("deregister-container-instance", first.id.toString())
+                .doesNotContain("snapshot");
+
+        deregister(first);
+        pass(30);
+        assertThat(server().spec().id()).as("the standby may have data").isEqualTo(id);
+        supervise(120, "accepted=1 has_data=false");
+        pass(60);
+        assertThat(server().spec().id()).isNotEqualTo(id);
+        assertThat(tasksOn(second)).hasSize(1);
+    }
+
     @Test
     void aFinalSnapshotOutlivesItsWorker() {
         String id = server().spec().id();

@@ -11,7 +11,9 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.KDF;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,17 @@ public final class EncryptionKey {
             cipher.doFinal(plaintext, 0, plaintext.length, all, NONCE_BYTES);
             idle.set(cipher);
             return Base64.getEncoder().encodeToString(all);
+        } catch (GeneralSecurityException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** A secret of 32 bytes that depends only on this key and a context. */
+    public byte[] derive(String context) {
+        try {
+            return KDF.getInstance("HKDF-SHA256")
+                    .deriveData(
+                            HKDFParameterSpec.ofExtract().addIKM(key).thenExpand(context.getBytes(UTF_8), KEY_BYTES));
         } catch (GeneralSecurityException impossible) {
             throw new AssertionError(impossible);
         }

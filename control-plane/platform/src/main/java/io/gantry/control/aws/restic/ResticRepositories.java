@@ -20,7 +20,6 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +33,6 @@ public record ResticRepositories(NodeContext node) {
 
     /** Outside the operator API's paths, which demand a signature, and not a bucket's name. */
     static final String PATH_PREFIX = "/_restic/";
-
-    private static final int SECRET_BYTES = 32;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
      * Creates a repository unless it exists, without blocking. Completes once this node's state has it. A call that
@@ -69,8 +65,12 @@ public record ResticRepositories(NodeContext node) {
 
         String id = ResticState.secretId(name);
         EncryptionKey key = node.keyring().forEncryption(EncryptedValues.fingerprintInUse(root));
-        String ciphertext = key.encrypt(
-                (randomText() + ':' + randomText()).getBytes(US_ASCII), EncryptedValues.binding(region, id));
+        String binding = EncryptedValues.binding(region, id);
+        // Derived, so that a control plane restored from an older backup can still unlock the volume.
+        String secrets = HexFormat.of().formatHex(key.derive("token " + binding))
+                + ':'
+                + HexFormat.of().formatHex(key.derive("password " + binding));
+        String ciphertext = key.encrypt(secrets.getBytes(US_ASCII), binding);
         return new ResticState.CreateRepository(name, new Value(id, key.fingerprint(), ciphertext));
     }
 
@@ -125,11 +125,5 @@ public record ResticRepositories(NodeContext node) {
         } catch (NoSuchAlgorithmException impossible) {
             throw new AssertionError(impossible);
         }
-    }
-
-    private static String randomText() {
-        byte[] bytes = new byte[SECRET_BYTES];
-        RANDOM.nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
     }
 }

@@ -33,6 +33,11 @@ public record LostHistory(long fromMillis, long toMillis) {
         return view.get(TABLE).values().anyMatch(period -> period.fromMillis <= millis && millis <= period.toMillis);
     }
 
+    /** The time of the last command before the latest loss; 0 if there has been none. */
+    public static long lastBeginMillis(View view) {
+        return view.get(TABLE).values().mapToLong(LostHistory::fromMillis).max().orElse(0);
+    }
+
     private static Reply begin(Tx tx, Begin begin) {
         LostHistory known = tx.get(TABLE, begin.fromMillis());
         if (known == null) {

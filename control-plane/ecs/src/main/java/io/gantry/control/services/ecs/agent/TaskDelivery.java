@@ -72,6 +72,23 @@ final class TaskDelivery {
         complete = complete || pushCredentials(states, alive);
     }
 
+    /** Orders the stop of tasks that have already stopped, which makes the agent report their end again. */
+    void requestReports(WorkerStates states, List<Task> stopped) {
+        if (stopped.isEmpty()) {
+            return;
+        }
+        if (messages.areUsedUp()) {
+            owner.close("the numbers of this session are used up");
+        } else {
+            agent.send(messages.payload(
+                    states.own(),
+                    stopped.stream()
+                            .map(task ->
+                                    context.payloads(states.stateOf(task.id())).stop(task))
+                            .toList()));
+        }
+    }
+
     private void sendInBatches(WorkerStates states, List<Task> changed) {
         for (int from = 0; from < changed.size() && !owner.isClosed(); from += TASKS_PER_MESSAGE) {
             if (messages.areUsedUp()) {

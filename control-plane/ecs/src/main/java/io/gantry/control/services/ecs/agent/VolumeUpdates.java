@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class VolumeUpdates {
     private final WorkerId worker;
     private final SessionContext context;
+    private final Runnable onFirstReport;
     private State seen = State.EMPTY;
     private @Nullable GantryVolumeMessage sent;
     private boolean lacksKeys;
     private @Nullable GantryVolumeStatusMessage waiting;
     private boolean storing;
+    private boolean stored;
 
-    VolumeUpdates(WorkerId worker, SessionContext context) {
+    VolumeUpdates(WorkerId worker, SessionContext context, Runnable onFirstReport) {
+        this.onFirstReport = onFirstReport;
         this.worker = worker;
         this.context = context;
     }
@@ -96,7 +99,18 @@ final class VolumeUpdates {
         storing = true;
         var _ = CompletableFuture.allOf(
                         commands.stream().map(context.rootCommands()::submit).toArray(CompletableFuture<?>[]::new))
-                .whenComplete((_, _) -> context.timers().run(this::store));
+                .whenComplete((_, failure) -> context.timers().run(() -> {
+                    if (failure == null && !stored) {
+                        stored = true;
+                        onFirstReport.run();
+                    }
+                    store();
+                }));
+    }
+
+    /** Whether the log has a report of this session. */
+    boolean hasStoredReport() {
+        return stored;
     }
 
     private <T> List<T> collect(State root, BiFunction<VolumeWork, VolumeWork.Scope, List<T>> part) {

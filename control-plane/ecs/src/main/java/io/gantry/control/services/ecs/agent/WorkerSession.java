@@ -53,6 +53,7 @@ public final class WorkerSession {
     private final FileSystemDeletionUpdates deletions = new FileSystemDeletionUpdates();
     private final TaskDelivery delivery;
     private final InventoryCheck inventory;
+    private final InventoryImport imported;
     private final Messages messages;
     private final LeaseUpdates leases;
     private final BalancerNodeReports balancers;
@@ -78,12 +79,13 @@ public final class WorkerSession {
         this.onClosed = onClosed;
         this.networks = new NetworkUpdates(context.networks(), agent);
         this.balancers = new BalancerNodeReports(worker, context);
-        this.volumes = new VolumeUpdates(worker, context);
+        this.volumes = new VolumeUpdates(worker, context, this::reconcile);
+        this.imported = new InventoryImport(this, context, volumes);
         this.faults = new FaultUpdates(worker, context);
         this.messages = new Messages(worker, session, context);
         this.delivery = new TaskDelivery(this, context, agent, messages);
         this.leases = new LeaseUpdates(this, context);
-        this.inventory = new InventoryCheck(this, worker, context, delivery);
+        this.inventory = new InventoryCheck(this, worker, context, delivery, imported);
     }
 
     WorkerId worker() {
@@ -261,6 +263,12 @@ public final class WorkerSession {
             return;
         }
         WorkerStates states = WorkerStates.of(state.state(), worker);
+        if (InventoryImport.isPending(state.state(), row)) {
+            sendVolumes(row);
+            imported.advance(row, states);
+            return;
+        }
+        inventory.answerDeferredQuestion();
         if (OutdatedWorkers.includes(row)) {
             // Its tasks can still be stopped, and their credentials are renewed.
             delivery.deliver(state, states);
@@ -276,12 +284,16 @@ public final class WorkerSession {
             return;
         }
 
-        AcsMessage storage = volumes.next(row);
+        sendVolumes(row);
+        deletions.next(root, state, row).forEach(agent::send);
+        delivery.deliver(state, states);
+    }
+
+    private void sendVolumes(Worker row) {
+        AcsMessage storage = OutdatedWorkers.includes(row) ? null : volumes.next(row);
         if (storage != null) {
             agent.send(storage);
         }
-        deletions.next(root, state, row).forEach(agent::send);
-        delivery.deliver(state, states);
     }
 
     WorkerStates states() {

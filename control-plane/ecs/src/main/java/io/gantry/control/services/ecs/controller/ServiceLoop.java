@@ -20,6 +20,7 @@ import io.gantry.control.services.ecs.core.state.ManagedDaemon;
 import io.gantry.control.services.ecs.core.state.Priority;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.time.Duration;
@@ -190,6 +191,12 @@ public final class ServiceLoop {
 
     private void reconcile(ServiceKey key) {
         ClusterState state = ClusterState.of(replica.state());
+        // After a restore, workers that are about to report may already run the tasks that seem to be missing.
+        if (UnverifiedWorker.awaited(state.state())
+                .anyMatch(worker -> worker.connected() || reconnecting.test(worker))) {
+            remember(key, true, UNSEEN);
+            return;
+        }
         boolean stale = StaleHealth.affects(state, key, reconnecting);
         if (key.isDaemon()) {
             remember(key, stale, UNSEEN);

@@ -156,6 +156,10 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 .map(status -> reportedShared(scope, status))
                 .filter(Objects::nonNull)
                 .forEach(commands::add);
+        if (scope.home()) {
+            Stream.ofNullable(UnknownCopyReports.of(scope.state(), scope.worker(), report.volumes()))
+                    .forEach(commands::add);
+        }
         var ended = new HashMap<String, JobStatus>();
         report.jobs().stream()
                 .filter(job -> job.state() != JobStatus.State.RUNNING)

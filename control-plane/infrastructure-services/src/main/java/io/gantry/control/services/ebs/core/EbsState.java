@@ -63,6 +63,7 @@ public final class EbsState {
         VOLUMES.declare(schema);
         SNAPSHOTS.declare(schema);
         GARBAGE.declare(schema);
+        UnknownCopies.declare(schema);
         schema.tables(COPIES)
                 .command("ebs.modifyVolume", FeatureLevel.V2, Volumes.Modify.class, Volumes::modify)
                 .command("ebs.deleteVolume", FeatureLevel.V2, Volumes.Delete.class, Volumes::delete)
@@ -98,9 +99,12 @@ public final class EbsState {
 
     public static long reservedGib(View view, WorkerId worker) {
         return copiesOn(view, worker)
-                .filter(copy -> copy.pool() == null)
-                .mapToLong(VolumeCopy::sizeGib)
-                .sum();
+                        .filter(copy -> copy.pool() == null)
+                        .mapToLong(VolumeCopy::sizeGib)
+                        .sum()
+                + UnknownCopies.on(view, worker)
+                        .mapToLong(copy -> copy.found().sizeGib())
+                        .sum();
     }
 
     private static <M> Table<String, Present> index(

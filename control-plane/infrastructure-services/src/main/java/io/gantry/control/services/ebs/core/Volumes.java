@@ -153,6 +153,7 @@ public final class Volumes {
                 .filter(copy -> copy.pool() == null)
                 .toList()
                 .forEach(copy -> tx.remove(COPIES, copy.key()));
+        UnknownCopies.on(tx, worker).toList().forEach(copy -> tx.remove(UnknownCopies.TABLE, copy.key()));
     }
 
     static List<VolumeCopy> copies(View view, EbsVolume volume) {

@@ -126,6 +126,21 @@ public final class TaskInterfaces {
         return created;
     }
 
+    /** Makes an address the next one that a subnet gives out; false if it is taken, or not in the subnet. */
+    public static boolean offerNext(Tx tx, String subnetId, String address) {
+        Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(tx), subnetId);
+        IpRange wanted = IpRange.ipv4Block(address + "/32");
+        if (subnet == null || wanted == null) {
+            return false;
+        }
+        IpRange range = IpRange.ipv4(subnet.model().cidrBlock());
+        if (!range.contains(wanted)) {
+            return false;
+        }
+        tx.put(AddressPools.PRIVATE_CURSORS, new AddressPools.Cursor(subnetId, wanted.first() - 1));
+        return Long.valueOf(wanted.first()).equals(AddressPools.nextPrivate(tx, subnetId, range));
+    }
+
     /** Whether {@link #attach} would find the addresses that a request needs in a subnet. */
     public static boolean hasAddress(View view, String subnetId, Request request, @Nullable String publicRange) {
         Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);

@@ -4,7 +4,10 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -33,6 +36,9 @@ public final class EngineState {
         }
     }
 
+    /** Makes the roles of all servers unverified. */
+    public record DistrustRoles() implements Command {}
+
     public static final ResourceType<Server> SERVERS = ResourceType.of(
                     "engines.servers", Server.class, "The server", DUPLICATE)
             .build();
@@ -51,15 +57,29 @@ public final class EngineState {
         SERVERS.declare(schema);
         SUBNET_GROUPS.declare(schema);
         PARAMETER_GROUPS.declare(schema);
-        schema.onLostHistory(EngineState::distrustRoles);
+        schema.command("engines.distrustRoles", FeatureLevel.V5, DistrustRoles.class, (tx, _) -> distrustAll(tx))
+                .onLostHistory(EngineState::distrustRoles)
+                .onLostHistory(_ -> List.of(new DistrustRoles()));
+    }
+
+    /** A server without a standby may have got one since. */
+    private static Reply distrustAll(Tx tx) {
+        SERVERS.list(tx, "")
+                .filter(row -> row.model().roles().replication() != Roles.Replication.UNVERIFIED)
+                .toList()
+                .forEach(row -> SERVERS.put(tx, unverified(row)));
+        return Reply.DONE;
+    }
+
+    private static Resource<Server> unverified(Resource<Server> row) {
+        return row.withModel(row.model().with(row.model().roles().with(Roles.Replication.UNVERIFIED)));
     }
 
     /** A standby may have fallen behind, or been promoted, in the history that is lost. */
     private static List<Command> distrustRoles(View view) {
         return SERVERS.list(view, "")
                 .filter(row -> row.model().roles().standby() != 0)
-                .<Command>map(row -> new ResourceCommands.PutResource(
-                        row.withModel(row.model().with(row.model().roles().with(Roles.Replication.UNVERIFIED)))))
+                .<Command>map(row -> new ResourceCommands.PutResource(unverified(row)))
                 .toList();
     }
 

@@ -1,12 +1,6 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.control.services.engines.core.Roles.Replication;
-import java.util.Comparator;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the roles of a server's members. Synchronous replication is the fence: a primary whose standby has left it
@@ -14,12 +8,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Failover {
     /** Longer than one probe may take, so that one slow answer decides nothing. */
-    static final long MAX_SILENCE_MILLIS = 6_000;
+    public static final long MAX_SILENCE_MILLIS = 6_000;
 
     /** Longer than a snapshot may freeze a volume by default. */
     static final long MAX_UNFLUSHED_SECONDS = 90;
-
-    private static final Pattern STAMP = Pattern.compile("([0-9]{9})-([0-9]{15})-([0-9]{1,9})");
 
     private Failover() {}
 
@@ -76,49 +68,6 @@ public final class Failover {
 
     /** Promotes a standby that may lack commits, which a user can ask for once the primary is gone for good. */
     public static Roles rescue(Roles roles, Observation seen) {
-        return seen.standby().is("following") ? roles.promoted() : roles;
-    }
-
-    /** The server once each member has answered or is gone for good; until then it stays unverified. */
-    public static Server verify(Server server, Observation seen, boolean primaryGone, boolean standbyGone) {
-        if (!(primaryGone || seen.primary().values().containsKey("accepted"))
-                || !(standbyGone || seen.standby().values().containsKey("accepted"))) {
-            return server;
-        }
-        if (highestStamp(seen).compareTo(server.stamp()) > 0) {
-            return Objects.requireNonNullElse(adopt(server, seen), server);
-        }
-        return server.with(server.roles().with(Replication.ASYNCHRONOUS));
-    }
-
-    private static String highestStamp(Observation seen) {
-        return Stream.concat(Stream.of(seen.primary(), seen.standby()), seen.members().values().stream())
-                .map(report -> report.text("accepted"))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
-    /**
-     * Takes the roles from a member that was told more than a restored control plane remembers; null if there is none.
-     */
-    public static @Nullable Server adopt(Server server, Observation seen) {
-        String highest = highestStamp(seen);
-        Matcher stamp = STAMP.matcher(highest);
-        if (!stamp.matches() || highest.compareTo(server.stamp()) <= 0) {
-            return null;
-        }
-        Roles old = server.roles();
-        int primary = Integer.parseInt(stamp.group(3));
-        if (!old.members().contains(primary)) {
-            return null;
-        }
-        var roles = new Roles(
-                Integer.parseInt(stamp.group(1)),
-                primary,
-                primary == old.primary() ? old.standby() : old.primary(),
-                old.lastMember(),
-                Replication.ASYNCHRONOUS,
-                old.nodes());
-        return new Server(roles, Long.parseLong(stamp.group(2)), "", true, server.failovers(), server.status());
+        return seen.standby().is("following") || seen.standby().is("has_data") ? roles.promoted() : roles;
     }
 }

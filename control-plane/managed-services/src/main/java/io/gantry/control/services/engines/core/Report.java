@@ -31,6 +31,11 @@ public record Report(Map<String, String> values) {
         return text(name).equals("true");
     }
 
+    /** Whether the member has said that its volume has no usable data. */
+    public boolean lacksData() {
+        return text("has_data").equals("false");
+    }
+
     /** -1 if there is none. */
     public long number(String name) {
         return text(name).matches("[0-9]{1,18}") ? Long.parseLong(text(name)) : -1;

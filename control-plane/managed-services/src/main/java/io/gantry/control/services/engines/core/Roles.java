@@ -1,5 +1,6 @@
 package io.gantry.control.services.engines.core;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -30,7 +31,7 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
         CATCHING_UP,
         /** The standby has every acknowledged commit, and may be promoted. That of a cache lacks the last writes. */
         IN_SYNC,
-        /** The control plane has lost history. No member is told anything until both have said what they know. */
+        /** The control plane has lost history. No member is told anything until all have said what they know. */
         UNVERIFIED
     }
 
@@ -39,6 +40,18 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
                 .filter(member -> member != 0)
                 .distinct()
                 .toList();
+    }
+
+    /** Above {@link #lastMember} only while the roles are unverified. */
+    public int highestMember() {
+        return Math.max(lastMember, Collections.max(members()));
+    }
+
+    /** Adds members that were created in a lost history, as further nodes. */
+    Roles withCandidates(List<Integer> members) {
+        List<Integer> all = Stream.concat(nodes.isEmpty() ? Stream.of(primary) : nodes.stream(), members.stream())
+                .toList();
+        return new Roles(epoch, primary, standby, lastMember, replication, all);
     }
 
     /** All members but the primary, with the standby first. */

@@ -8,6 +8,8 @@ import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.UnknownCopies;
+import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -81,7 +83,7 @@ public record ServerCopy(State state, String serverId, int number) {
     }
 
     /** Whether its data is in Ceph, and so outlives its worker. */
-    boolean isShared() {
+    public boolean isShared() {
         EbsVolume volume = volume();
         return volume != null && volume.data().shared() != null;
     }
@@ -103,11 +105,23 @@ public record ServerCopy(State state, String serverId, int number) {
                 || (worker != null && !isShared() && worker.lost() && worker.lostAtMillis() <= beforeMillis);
     }
 
-    /** Whether its worker was deregistered before a final snapshot had its data. */
+    /** Whether its worker was deregistered, or no longer has its data, and no final snapshot has that. */
     public boolean isGone() {
         EbsVolume volume = volume();
+        return (isDeregistered() || (volume != null && volume.data().status() == EbsVolume.Status.MISSING))
+                && !hasFinalSnapshot();
+    }
+
+    /** Whether a snapshot has all of its data. */
+    public boolean hasFinalSnapshot() {
+        EbsVolume volume = volume();
         Resource<EbsSnapshot> last = volume == null ? null : Snapshots.finalOf(state, volume);
-        return isDeregistered() && (last == null || !last.model().completed());
+        return last != null && last.model().completed();
+    }
+
+    /** Its data on a worker, if it was created in a history that is lost. */
+    public Optional<VolumeCopy.Key> unknownCopy() {
+        return UnknownCopies.newestOf(state, volumeId());
     }
 
     private boolean isDeregistered() {
@@ -143,8 +157,7 @@ public record ServerCopy(State state, String serverId, int number) {
             return problem;
         }
         if (worker != null && !worker.connected()) {
-            return "Its data is on the worker %s, which is not connected. If that does not return, restore a snapshot."
-                    .formatted(worker.id());
+            return "Its data is on the worker %s,  which is not connected.".formatted(worker.id());
         }
         if (service == null || (task != null && task.last() == Task.Status.RUNNING)) {
             return null;

@@ -49,6 +49,11 @@ public record ServerView(State state, ServerSpec spec) {
         return member(server().roles().standby());
     }
 
+    /** Whether its standby has had a volume on a worker, and that is not gone. */
+    public boolean hasStandbyCopy() {
+        return !standby().isEmpty() && !standby().isGone();
+    }
+
     /** Whether the server has reached its spec. */
     public boolean isApplied() {
         return server().status().applied().equals(spec.fingerprint())

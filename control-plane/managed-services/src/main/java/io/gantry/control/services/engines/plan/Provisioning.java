@@ -8,6 +8,7 @@ import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.UnknownCopies;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.Ec2Ids;
@@ -25,6 +26,7 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
+import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
@@ -138,7 +140,7 @@ public final class Provisioning {
     }
 
     private Stream<ServerCopy> allMembers() {
-        return IntStream.rangeClosed(1, view.server().roles().lastMember()).mapToObj(view::member);
+        return IntStream.rangeClosed(1, view.server().roles().highestMember()).mapToObj(view::member);
     }
 
     private List<Resource<?>> groupRows() {
@@ -167,6 +169,11 @@ public final class Provisioning {
         EbsVolume volume = member.volume();
         int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
         var wanted = ManagedServices.spec(ecs, EngineServices.of(view, member), definition);
+        Roles roles = view.server().roles();
+        if (volume == null
+                && (roles.replication() == Roles.Replication.UNVERIFIED || member.number() == roles.primary())) {
+            member.unknownCopy().ifPresent(copy -> commands.add(new UnknownCopies.Adopt(copy, Managed.TAGS)));
+        }
         if (service == null) {
             commands.add(new ServiceCommand.CreateService(
                     member.key(),

@@ -14,8 +14,10 @@ import io.gantry.control.services.engines.core.Report;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Roles.Replication;
 import io.gantry.control.services.engines.core.Server;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.engines.core.Verification;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the next row of a server from the reports of its members. */
 public final class Supervision {
     private static final long STANDBY_REPLACEMENT_MILLIS = 600_000;
+    private static final long MAX_UNKNOWN_PRIMARY_MILLIS = 600_000;
     private static final long MAX_UNREPORTED_DOWN_MILLIS = 15_000;
 
     private Supervision() {}
@@ -45,7 +48,8 @@ public final class Supervision {
         }
         Server next = row != null && goal == Intent.Goal.RUNNING ? decide(view, seen, nowMillis) : old;
         String told = DesiredState.digest(view, next, nowMillis);
-        if (!told.equals(next.told())) {
+        // While the roles are unverified, the stamp shows which members know more than the state.
+        if (!told.equals(next.told()) && next.roles().replication() != Replication.UNVERIFIED) {
             // The time keeps the stamps of a restored control plane apart from those that it has
             // lost.
             next = new Server(
@@ -69,10 +73,12 @@ public final class Supervision {
                                 .withReferences(List.of(view.spec().owner()))
                         : row.withModel(next));
         var commands = new ArrayList<>(List.of(put));
-        IntStream.rangeClosed(
-                        row == null ? 1 : old.roles().lastMember() + 1,
-                        next.roles().lastMember())
-                .forEach(member -> commands.add(createVolume(view, member)));
+        if (old.roles().replication() != Replication.UNVERIFIED) {
+            IntStream.rangeClosed(
+                            row == null ? 1 : old.roles().lastMember() + 1,
+                            next.roles().lastMember())
+                    .forEach(member -> commands.add(createVolume(view, member)));
+        }
         return commands.size() == 1 ? put : Command.Atomic.of(commands);
     }
 
@@ -80,18 +86,12 @@ public final class Supervision {
         Server server = view.server();
         ServerSpec spec = view.spec();
         Roles roles = server.roles();
+        var verification = new Verification(view, seen);
         if (roles.replication() == Replication.UNVERIFIED) {
-            return Failover.verify(
-                    server,
-                    seen,
-                    view.primary().isLost(0),
-                    view.standby().isLost(0)
-                            || (view.standby().worker() == null
-                                    && seen.primary().text("accepted").equals(server.stamp())));
+            return verification.next();
         }
-        Server adopted = Failover.adopt(server, seen);
-        if (adopted != null) {
-            return adopted;
+        if (verification.hasNewerStamp()) {
+            return server.with(roles.with(Replication.UNVERIFIED));
         }
         if (spec.isCache()) {
             return decideForCache(view, seen, nowMillis);
@@ -100,9 +100,12 @@ public final class Supervision {
         boolean forced = spec.intent().failovers() > server.failovers();
         Task standbyTask = view.standby().task();
         Roles next;
-        if ((forced && view.primary().isLost(0))
-                || (spec.holdsQueues() && view.primary().isGone())) {
+        boolean rescues = forced && view.primary().isLost(0);
+        if (rescues) {
             next = Failover.rescue(roles, seen);
+        } else if (spec.holdsQueues() && isGivenUp(view.primary(), seen)) {
+            // Without any member that has data, the owner replaces the server.
+            next = seen.standby().lacksData() ? roles.withStandby(0) : Failover.rescue(roles, seen);
         } else if (standbyTask != null
                 && !standbyTask.wanted()
                 && ServerDrains.isDraining(view.standby())
@@ -114,7 +117,7 @@ public final class Supervision {
                     server,
                     seen,
                     spec.recovery() == ServerSpec.Recovery.STANDBY,
-                    forced || ServerDrains.wantsHandover(view),
+                    forced || ServerDrains.wantsHandover(view) || isCutOff(view, seen),
                     view.standby().isLost(nowMillis - (spec.holdsQueues() ? 0 : STANDBY_REPLACEMENT_MILLIS))
                             || (standbyHost != null
                                     && standbyHost.equals(view.primary().worker())));
@@ -125,9 +128,29 @@ public final class Supervision {
                 server.told(),
                 server.initialized() || !seen.primary().text("configured").isEmpty(),
                 next.replication() == Replication.IN_SYNC
+                                || (rescues
+                                        && next.equals(roles)
+                                        && view.hasStandbyCopy()
+                                        && !seen.standby().lacksData())
                         ? server.failovers()
                         : spec.intent().failovers(),
                 server.status());
+    }
+
+    /** A primary without a volume is on a worker that a restored control plane does not know, which may yet return. */
+    private static boolean isGivenUp(ServerCopy primary, Observation seen) {
+        return primary.isGone() || (primary.volume() == null && seen.downMillis() >= MAX_UNKNOWN_PRIMARY_MILLIS);
+    }
+
+    /**
+     * Calls reach the queues only through their worker's process, so an engine that runs on without it is of no use.
+     */
+    private static boolean isCutOff(ServerView view, Observation seen) {
+        Worker worker = view.primary().worker();
+        return view.spec().holdsQueues()
+                && worker != null
+                && !worker.connected()
+                && seen.downMillis() >= Failover.MAX_SILENCE_MILLIS;
     }
 
     private static Server decideForCache(ServerView view, Observation seen, long nowMillis) {
@@ -182,9 +205,13 @@ public final class Supervision {
                 : old.applied();
         String fault = null;
         String message = complaint;
+        var advice = new RecoveryAdvice(view, seen);
         if (server.roles().replication() == Replication.UNVERIFIED) {
-            fault = primary.is("ready") ? null : "rebooting";
-            message = "The control plane was restored, and waits for both members. Deregister a worker that is gone.";
+            fault = primary.is("ready") || !view.isApplied() ? null : "rebooting";
+            message = advice.whileUnverified();
+        } else if (advice.needsRestore()) {
+            fault = "failed";
+            message = advice.forPrimary();
         } else if (cache != null && cache.hasRestoreFailed()) {
             fault = "failed";
             message = cache.obstacle();
@@ -208,7 +235,7 @@ public final class Supervision {
                             complaint,
                             cache == null ? null : cache.obstacle(),
                             primary.text("problem"),
-                            view.primary().obstacle())
+                            advice.forPrimary())
                     .filter(text -> text != null && !text.isEmpty())
                     .findFirst()
                     .orElse(null);

@@ -320,7 +320,10 @@ record DatabaseApi(
             requireRunning(kind, row);
             boolean failsOver = Boolean.TRUE.equals(request.forceFailover());
             COMBINATION.unless(
-                    !failsOver || row.model().settings().multiAZ(), "ForceFailover needs a MultiAZ instance.");
+                    !failsOver
+                            || row.model().settings().multiAZ()
+                            || canRescue(DatabaseServers.of(context.state(), row)),
+                    "ForceFailover needs a MultiAZ instance.");
             kind.invalidState().unless(!failsOver || canFailOver(context, row), "The standby is not in sync.");
             Intent next = failsOver
                     ? row.model().intent().failedOver()
@@ -358,8 +361,13 @@ record DatabaseApi(
     }
 
     private static boolean canFailOver(RequestContext context, Resource<Database> row) {
-        return DatabaseServers.of(context.state(), row).server().roles().replication() == Roles.Replication.IN_SYNC
-                || DatabaseServers.of(context.state(), row).primary().isLost(0);
+        ServerView server = DatabaseServers.of(context.state(), row);
+        return server.server().roles().replication() == Roles.Replication.IN_SYNC || canRescue(server);
+    }
+
+    /** After a restore, an instance that is not MultiAZ can have a standby too. */
+    private static boolean canRescue(ServerView server) {
+        return server.primary().isLost(0) && server.hasStandbyCopy();
     }
 
     /** A deletion that waits for its final snapshot can be repeated without one. */

@@ -207,14 +207,18 @@ public final class StoreLifecycle implements ServerOwner {
         };
     }
 
-    /** Whether the operator has deregistered the worker of each member that has had data. */
+    /** Whether each member that has had data is gone. After a restore, there may be members that are not yet known. */
     private static boolean isLost(State state, Resource<MessageStore> row) {
         Resource<Server> server = EngineState.SERVERS.find(state, row.id());
-        return server != null
-                && server.model().roles().members().stream()
-                        .map(number -> new ServerCopy(state, row.id(), number))
-                        .allMatch(member -> member.isGone()
-                                || (member.number() != server.model().roles().primary() && member.isEmpty()));
+        if (server == null || server.model().roles().replication() == Roles.Replication.UNVERIFIED) {
+            return false;
+        }
+        Roles roles = server.model().roles();
+        return roles.members().stream()
+                .map(number -> new ServerCopy(state, row.id(), number))
+                .allMatch(member -> member.isGone()
+                        || member.volume() == null
+                        || (member.number() != roles.primary() && member.isEmpty()));
     }
 
     private static @Nullable Command removal(State state, Resource<MessageStore> row) {

@@ -1,6 +1,8 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.KnownTask;
+import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.ServiceTask;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.Resources;
@@ -45,7 +47,8 @@ public final class FakeVolumeWorker implements Outbound {
     public boolean holdsUnmounts;
     public String cephProblem;
     public List<String> images = List.of();
-    private final TestNode node;
+    private TestNode node;
+    private final Map<String, AcsTask> started = new HashMap<>();
     private final Site site;
     private final Map<String, VolumeKey> running = new HashMap<>();
     private final Map<String, JobStatus> results = new HashMap<>();
@@ -76,11 +79,36 @@ public final class FakeVolumeWorker implements Outbound {
     }
 
     public void connect() {
+        connect(List.of());
+    }
+
+    /** Connects to a restored control plane, and tells it what it runs and has run. */
+    public void connectTo(TestNode restored) {
+        node = restored;
+        connect(started.values().stream()
+                .map(task -> running.containsKey(task.arn())
+                        ? new KnownTask(task.arn(), "RUNNING", ServiceTask.of(task))
+                        : new KnownTask(task.arn(), "STOPPED"))
+                .toList());
+        session.received(new AcsMessage.TaskStopVerificationMessage(
+                "question",
+                running.keySet().stream()
+                        .map(arn -> new AcsMessage.TaskIdentifier(arn, "", "STOPPED"))
+                        .toList()));
+        node.time.settle();
+    }
+
+    /** The ARNs of its running tasks. */
+    public Set<String> running() {
+        return running.keySet();
+    }
+
+    private void connect(List<KnownTask> inventory) {
         var connected = (EcsReply.Connected)
                 node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         session = node.logic.ecs().sessions().open(id, connected.session(), this);
         node.time.settle();
-        session.received(new AcsMessage.GantryInventoryMessage(List.of()));
+        session.received(new AcsMessage.GantryInventoryMessage(inventory));
         beat(session);
     }
 
@@ -112,6 +140,8 @@ public final class FakeVolumeWorker implements Outbound {
                 report();
             } else if (session != null && message instanceof AcsMessage.PayloadMessage payload) {
                 payload.tasks().forEach(this::obey);
+            } else if (message instanceof AcsMessage.TaskStopVerificationAck answer) {
+                answer.stopTasks().forEach(task -> stop(task.taskArn()));
             } else if (message instanceof AcsMessage.GantryImagesMessage needed) {
                 images = needed.images();
             }
@@ -119,16 +149,23 @@ public final class FakeVolumeWorker implements Outbound {
     }
 
     public void report() {
+        var statuses = new ArrayList<VolumeStatus>();
+        for (DesiredVolume each : desired.volumes()) {
+            statuses.add(new VolumeStatus(
+                    each.key(),
+                    reconcile(each),
+                    each.sizeBytes(),
+                    null,
+                    each.shared() == null ? null : cephProblem,
+                    releasedAt(each)));
+        }
+        disk.keySet().stream()
+                .filter(key ->
+                        desired.volumes().stream().noneMatch(each -> each.key().equals(key)))
+                .forEach(key -> statuses.add(new VolumeStatus(key, VolumeStatus.State.AVAILABLE, 1L << 30, null, null)
+                        .with(new VolumeStatus.Local(false, null))));
         session.received(new AcsMessage.GantryVolumeStatusMessage(
-                desired.volumes().stream()
-                        .map(each -> new VolumeStatus(
-                                each.key(),
-                                reconcile(each),
-                                each.sizeBytes(),
-                                null,
-                                each.shared() == null ? null : cephProblem,
-                                releasedAt(each)))
-                        .toList(),
+                statuses,
                 desired.jobs().stream()
                         .filter(_ -> !holdsJobs)
                         .map(job -> results.computeIfAbsent(job.id(), _ -> run(job)))
@@ -186,6 +223,11 @@ public final class FakeVolumeWorker implements Outbound {
     }
 
     private void obey(AcsTask task) {
+        boolean runs = running.containsKey(task.arn());
+        if (started.containsKey(task.arn()) && runs != task.desiredStatus().equals("STOPPED")) {
+            observe(task.arn(), runs ? Status.RUNNING : Status.STOPPED);
+            return;
+        }
         if (task.desiredStatus().toString().equals("STOPPED")) {
             // Stopping takes time, in which no other task may get the volume.
             node.time.after(Duration.ofSeconds(3), () -> stop(task.arn()));
@@ -211,6 +253,7 @@ public final class FakeVolumeWorker implements Outbound {
             site.violations.add("two writers of " + key);
         }
         running.put(task.arn(), key);
+        started.put(task.arn(), task);
         storageOf(key).merge(key, "x", String::concat);
         observe(task.arn(), Status.RUNNING);
     }

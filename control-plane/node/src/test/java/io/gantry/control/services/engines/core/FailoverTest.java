@@ -13,7 +13,6 @@ import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.engines.core.Roles.Replication;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 final class FailoverTest {
@@ -98,15 +97,6 @@ final class FailoverTest {
     }
 
     @Test
-    void aRestoredControlPlaneAdoptsALaterFailover() {
-        assertThat(Failover.adopt(server(Replication.IN_SYNC), seen(1, "accepted=" + STAMP, "")))
-                .isNull();
-        assertThat(Failover.adopt(server(Replication.IN_SYNC), seen(1, PRIMARY, "accepted=000000004-000000000000080-2"))
-                        .roles())
-                .isEqualTo(new Roles(4, 2, 1, 2, Replication.ASYNCHRONOUS));
-    }
-
-    @Test
     @Fuzzing
     void anyReportLeavesThePrimaryAmongTheMembers() {
         var fuzzer = new Fuzzer();
@@ -115,9 +105,8 @@ final class FailoverTest {
                         ("free_bytes=12 accepted=" + STAMP + ' ' + PRIMARY).getBytes(StandardCharsets.UTF_8)),
                 bytes -> {
                     Observation seen = seen(2, new String(bytes, StandardCharsets.UTF_8), STANDBY);
-                    Server server = Objects.requireNonNullElse(
-                            Failover.adopt(server(Replication.IN_SYNC), seen), server(Replication.IN_SYNC));
-                    assertThat(Failover.next(server, seen, true, false, false).primary())
+                    assertThat(Failover.next(server(Replication.IN_SYNC), seen, true, false, false)
+                                    .primary())
                             .isIn(1, 2);
                     assertThat(seen.primary().values().values()).allMatch(value -> value.matches("\\p{Print}*"));
                 });
@@ -136,19 +125,6 @@ final class FailoverTest {
     }
 
     @Test
-    void afterLostHistoryNoPrimaryIsReleasedUntilBothMembersHaveAnswered() {
-        Server unverified = server(Replication.UNVERIFIED);
-        String old = PRIMARY + " accepted=" + STAMP;
-        assertThat(Failover.verify(unverified, seen(99, old, ""), false, false)).isEqualTo(unverified);
-        assertThat(Failover.verify(unverified, seen(1, old, "accepted=000000004-000000000000080-2"), false, false)
-                        .roles()
-                        .primary())
-                .isEqualTo(2);
-        assertThat(Failover.verify(unverified, seen(1, old, ""), false, true))
-                .isEqualTo(server(Replication.ASYNCHRONOUS));
-    }
-
-    @Test
     void aRestoreAndARecoveryDistrustTheRoles() {
         var node = new TestNode();
         node.submit(new ResourceCommands.PutResource(Resource.of("s", server(Replication.IN_SYNC))));
@@ -164,6 +140,9 @@ final class FailoverTest {
     void onlyAStandbyWithDataReplacesAPrimaryThatIsGone() {
         Roles roles = server(Replication.ASYNCHRONOUS).roles();
         assertThat(Failover.rescue(roles, seen(99, "", STANDBY)).primary()).isEqualTo(2);
+        assertThat(Failover.rescue(roles, seen(99, "", "has_data=true")).primary())
+                .isEqualTo(2);
+        assertThat(Failover.rescue(roles, seen(99, "", "has_data=false"))).isEqualTo(roles);
         assertThat(Failover.rescue(roles, seen(99, "", ""))).isEqualTo(roles);
     }
 }

@@ -1,9 +1,12 @@
 package io.gantry.control.services.ecs.api.instance;
 
+import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.core.WorkerKey;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
@@ -17,6 +20,7 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -73,7 +77,7 @@ public final class ContainerInstances {
         }
         var command = new InstanceCommand.RegisterWorker(
                 known == null ? context.ids().worker() : known,
-                known != null,
+                known != null && !isFromLostHistory(known, key),
                 cluster,
                 attributes,
                 Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
@@ -88,6 +92,15 @@ public final class ContainerInstances {
         return RegisterContainerInstanceResponse.builder()
                 .containerInstance(view(log.state(), id))
                 .build();
+    }
+
+    /** Whether a restore has lost the registration of an id. The worker gets that id again, and keeps its tasks. */
+    private boolean isFromLostHistory(WorkerId id, @Nullable WorkerKey key) {
+        State root = context.replica().state();
+        long registeredAt = IdSource.millisOf(id.high());
+        return (key == null || key.instance() == null)
+                && (LostHistory.covers(root, registeredAt) || (root.restored() && registeredAt > root.nowMillis()))
+                && root.everywhere().allMatch(region -> region.get(EcsTables.WORKERS, id) == null);
     }
 
     private static @Nullable WorkerId known(Refs refs, String cluster, @Nullable String arn) {

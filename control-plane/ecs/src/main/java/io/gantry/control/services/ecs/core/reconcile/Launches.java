@@ -23,6 +23,8 @@ import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
@@ -128,15 +130,19 @@ public final class Launches {
 
     /** The containers of a definition before anything is known of them, each with an id of its own. */
     public static List<Container> containers(TaskDefinitionRow definition, IdSource ids) {
+        return containers(definition, _ -> ids.uuid());
+    }
+
+    static List<Container> containers(TaskDefinitionRow definition, Function<String, UUID> idOfName) {
         return definition.definition().containerDefinitions().stream()
-                .map(each -> container(each, ids))
+                .map(each -> container(each, idOfName.apply(each.name())))
                 .toList();
     }
 
-    private static Container container(ContainerDefinition definition, IdSource ids) {
+    private static Container container(ContainerDefinition definition, UUID id) {
         return Container.placed(
                 definition.name(),
-                ids.uuid(),
+                id,
                 !Boolean.FALSE.equals(definition.essential()),
                 definition.healthCheck() == null ? Health.UNCHECKED : Health.UNKNOWN);
     }

@@ -37,6 +37,7 @@ public final class EcsState {
         schema.command("ecs.confirmLease", FeatureLevel.V3, ConfirmLease.class, FencingEdits::confirm);
         schema.command("ecs.resumeStarts", FeatureLevel.V3, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);
+        InventoryEdits.declare(schema);
         WorkerFaults.declare(schema);
         AlarmEdits.declare(schema);
         ImpairmentEdits.declare(schema);

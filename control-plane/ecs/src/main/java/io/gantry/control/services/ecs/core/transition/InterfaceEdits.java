@@ -29,8 +29,12 @@ final class InterfaceEdits {
         this.edit = edit;
     }
 
-    /** Null if the task needs no interface, or if the worker cannot give it one. */
-    @Nullable InterfaceAttachment attach(String cluster, Launch launch, Start start, Worker worker) {
+    /**
+     * Null if the task needs no interface, or if the worker cannot give it one.
+     *
+     * @param address the one that it must have; null for any
+     */
+    @Nullable InterfaceAttachment attach(String cluster, Launch launch, Start start, Worker worker, @Nullable String address) {
         AwsVpcConfiguration network = launch.footprint().network();
         if (network == null) {
             return null;
@@ -52,6 +56,9 @@ final class InterfaceEdits {
         String publicRange = worker.attributes().get(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE);
         for (String subnet :
                 selector.subnets(worker, Long.hashCode(start.task().low())).toList()) {
+            if (address != null && !TaskInterfaces.offerNext(edit.tx, subnet, address)) {
+                continue;
+            }
             TaskInterface attached =
                     TaskInterfaces.attach(edit.tx, start.task().toString(), subnet, request, tunnel, publicRange);
             if (attached != null) {

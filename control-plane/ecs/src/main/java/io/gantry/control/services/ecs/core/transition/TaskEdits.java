@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.common.model.IdSource;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.Present;
@@ -9,6 +10,7 @@ import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.EcsReply;
+import io.gantry.control.services.ecs.core.command.InventoryCommand.Existing;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.command.TaskCommand.RunTasks;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
@@ -142,13 +144,7 @@ final class TaskEdits {
             return known.worker().equals(start.worker());
         }
         Worker worker = edit.workerRows().get(start.worker());
-        if (worker == null
-                || !edit.before.serves(worker, cluster, launch.launchType())
-                || !isServed(cluster, launch, start, worker)
-                || !gates(cluster).gate().opens(worker)
-                || Fit.refusal(kept(cluster, worker, launch, service), launch.footprint()) != null
-                || new HostGuarantees(edit.before, launch.launchType(), launch.footprint()).refusal(worker) != null
-                || Constraints.of(launch).refusal(worker, launch.group()) != null) {
+        if (worker == null || !admits(cluster, worker, launch, start, service)) {
             return false;
         }
         return put(
@@ -159,7 +155,39 @@ final class TaskEdits {
                 start,
                 service == null ? null : service.key(),
                 service == null ? 0 : service.primary().number(),
-                createdAtMillis);
+                createdAtMillis,
+                null);
+    }
+
+    private boolean admits(String cluster, Worker worker, Launch launch, Start start, @Nullable Service service) {
+        return edit.before.serves(worker, cluster, launch.launchType())
+                && isServed(cluster, launch, start, worker)
+                && gates(cluster).gate().opens(worker)
+                && Fit.refusal(kept(cluster, worker, launch, service), launch.footprint()) == null
+                && new HostGuarantees(edit.before, launch.launchType(), launch.footprint()).refusal(worker) == null
+                && Constraints.of(launch).refusal(worker, launch.group()) == null;
+    }
+
+    /** Adds a task that already runs, with the address and volume that it has. Which GPUs it has is not known. */
+    boolean adopt(Service service, Launch launch, Start start, Existing existing) {
+        String cluster = service.key().cluster();
+        Worker worker = edit.workerRows().get(start.worker());
+        Footprint footprint = launch.footprint();
+        return worker != null
+                && footprint.gpus() == 0
+                && (footprint.network() == null) == (existing.address() == null)
+                && (footprint.volume() == null) == (existing.volume() == null)
+                && admits(cluster, worker, launch, start, service)
+                && put(
+                        cluster,
+                        worker,
+                        service.primary().taskDefinition(),
+                        launch,
+                        start,
+                        service.key(),
+                        service.primary().number(),
+                        IdSource.millisOf(start.task().high()),
+                        existing);
     }
 
     /**
@@ -183,7 +211,8 @@ final class TaskEdits {
                 start,
                 need.daemon().key(),
                 need.revision().key().number(),
-                edit.nowMillis);
+                edit.nowMillis,
+                null);
     }
 
     private Gates gates(String cluster) {
@@ -204,17 +233,21 @@ final class TaskEdits {
             Start start,
             @Nullable ServiceKey owner,
             long deployment,
-            long createdAtMillis) {
+            long createdAtMillis,
+            @Nullable Existing existing) {
         Map<String, List<String>> gpus = gpus(definition, launch, worker);
         if (gpus == null) {
             return false;
         }
         TaskVolume volume = launch.footprint().volume();
-        VolumeSelector.Choice choice = volume == null ? null : new VolumeSelector(edit.tx, volume).select(worker);
+        VolumeSelector.Choice choice = volume == null
+                ? null
+                : new VolumeEdits(edit).choose(worker, volume, existing == null ? null : existing.volume());
         if (volume != null && choice == null) {
             return false;
         }
-        InterfaceAttachment attachment = interfaces.attach(cluster, launch, start, worker);
+        InterfaceAttachment attachment =
+                interfaces.attach(cluster, launch, start, worker, existing == null ? null : existing.address());
         if (attachment == null && launch.footprint().network() != null) {
             return false;
         }

@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.TaskId;
+import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -13,6 +14,8 @@ import io.gantry.control.services.ebs.core.Attachments;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
@@ -27,6 +30,7 @@ import io.gantry.control.services.ecs.core.state.TaskVolume;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.ecs.core.volume.TaskVolumes;
+import io.gantry.control.services.ecs.core.volume.VolumeSelector;
 import io.gantry.control.services.ecs.core.volume.VolumeSelector.Choice;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -43,6 +47,32 @@ final class VolumeEdits {
 
     VolumeEdits(Transaction edit) {
         this.edit = edit;
+    }
+
+    /**
+     * The volume that a task can have on a worker; null if there is none.
+     *
+     * @param mounted the copy that the task already has, if any
+     */
+    @Nullable Choice choose(Worker worker, TaskVolume wanted, @Nullable VolumeKey mounted) {
+        if (mounted == null) {
+            return new VolumeSelector(edit.tx, wanted).select(worker);
+        }
+        Resource<EbsVolume> row = EbsState.VOLUMES.find(edit.tx, mounted.id());
+        if (row == null) {
+            return null;
+        }
+        EbsVolume volume = row.model();
+        String last = volume.use().service();
+        boolean usable = new VolumeCopy.Key(worker.id(), mounted.id(), mounted.generation()).equals(volume.copy())
+                && volume.data().shared() == null
+                && !volume.attached()
+                && !volume.inError()
+                && (last == null || last.equals(String.valueOf(wanted.service())));
+        return usable
+                ? new Choice(
+                        row, volume, volume.spec().size(), worker.id(), null, VolumeStorage.of(edit.tx, row.tags()))
+                : null;
     }
 
     /** Attaches the volume that the {@link VolumeSelector} has chosen for the worker. */

@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskOf;
 import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.WorkerRegistration;
 import java.util.List;
@@ -115,6 +116,7 @@ final class WorkerEdits {
         edit.putWorker(worker);
 
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(1));
+        InventoryEdits.added(edit.tx, worker.id());
         edit.fleet().changed(worker);
     }
 
@@ -249,5 +251,6 @@ final class WorkerEdits {
             edit.tx.remove(EcsTables.WORKERS, id);
         }
         Volumes.forgetWorker(edit.tx, id);
+        edit.tx.remove(UnverifiedWorker.TABLE, id);
     }
 }

@@ -1,0 +1,139 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.control.services.ebs.core.UnknownCopies;
+import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.volume.InstanceHosts;
+import io.gantry.control.services.engines.core.Roles.Replication;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Finds out the roles of a server after the control plane has lost history. The highest stamp that any member has
+ * accepted names the primary. Members that the state does not know are found by the ids of their volumes.
+ */
+public record Verification(ServerView view, Observation seen) {
+    /** More members than a server gets between a backup and its restore. */
+    private static final int MAX_UNKNOWN_MEMBERS = 500;
+
+    private static final Pattern STAMP = Pattern.compile("([0-9]{9})-([0-9]{15})-([1-9][0-9]{0,8})");
+
+    /** Whether a member was told more than the state remembers. */
+    public boolean hasNewerStamp() {
+        return newerStamp().isPresent();
+    }
+
+    /** The server with its unknown members, and verified once all that can answer have. */
+    public Server next() {
+        Server server = view.server();
+        Roles roles = server.roles();
+        List<Integer> unknown = unknownMembers();
+        if (!unknown.isEmpty()) {
+            return server.with(roles.withCandidates(unknown));
+        }
+        if (awaitedWorker().isPresent() || awaitedMember().isPresent()) {
+            return server;
+        }
+        return newerStamp()
+                .map(this::adopt)
+                .orElseGet(() -> server.with(verified(roles.epoch(), roles.primary(), roles.standby())));
+    }
+
+    /** A worker that may have a newer member. There is none while the primary has no newer stamp. */
+    public Optional<Worker> awaitedWorker() {
+        return hasAnswered(roles().primary()) && !hasNewerStamp()
+                ? Optional.empty()
+                : UnverifiedWorker.awaited(view.state())
+                        .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES))
+                        .findFirst();
+    }
+
+    /** A member that has data, and has not answered. */
+    public Optional<ServerCopy> awaitedMember() {
+        return roles().members().stream()
+                .filter(number -> !hasAnswered(number))
+                .map(view::member)
+                .filter(member -> member.volume() == null
+                        ? member.unknownCopy().isPresent()
+                        : !member.isEmpty() && !member.isLost(0))
+                .findFirst();
+    }
+
+    private Roles roles() {
+        return view.server().roles();
+    }
+
+    private boolean hasAnswered(int member) {
+        return seen.of(roles(), member).values().containsKey("accepted");
+    }
+
+    private String accepted(int member) {
+        return seen.of(roles(), member).text("accepted");
+    }
+
+    private List<Integer> unknownMembers() {
+        Set<String> volumes =
+                UnknownCopies.recent(view.state()).map(VolumeCopy.Key::volumeId).collect(Collectors.toSet());
+        return volumes.isEmpty()
+                ? List.of()
+                : IntStream.rangeClosed(roles().lastMember() + 1, roles().lastMember() + MAX_UNKNOWN_MEMBERS)
+                        .filter(number -> volumes.contains(view.member(number).volumeId())
+                                && !roles().members().contains(number))
+                        .boxed()
+                        .toList();
+    }
+
+    private Optional<MatchResult> newerStamp() {
+        return roles().members().stream()
+                .map(this::accepted)
+                .filter(stamp -> stamp.compareTo(view.server().stamp()) > 0)
+                .map(STAMP::matcher)
+                .filter(Matcher::matches)
+                .map(Matcher::toMatchResult)
+                .filter(stamp -> Integer.parseInt(stamp.group(3)) <= roles().lastMember() + MAX_UNKNOWN_MEMBERS)
+                .max(Comparator.comparing(MatchResult::group));
+    }
+
+    /** The primary may be a member whose volume is on no known worker. The standby is the best informed other one. */
+    private Server adopt(MatchResult stamp) {
+        Server server = view.server();
+        int primary = Integer.parseInt(stamp.group(3));
+        int standby = roles().members().stream()
+                .filter(member -> member != primary)
+                .max(Comparator.comparing(this::hasData)
+                        .thenComparing(this::accepted)
+                        .thenComparing(Comparator.naturalOrder()))
+                .orElse(0);
+        int epoch = Integer.parseInt(stamp.group(1));
+        return new Server(
+                verified(epoch, primary, standby),
+                Long.parseLong(stamp.group(2)),
+                "",
+                server.initialized() || !seen.of(roles(), primary).lacksData(),
+                server.failovers(),
+                server.status());
+    }
+
+    private boolean hasData(int member) {
+        return hasAnswered(member) && !seen.of(roles(), member).lacksData();
+    }
+
+    /** The surplus nodes of a cache go when it is next resized. */
+    private Roles verified(int epoch, int primary, int standby) {
+        return new Roles(
+                epoch,
+                primary,
+                standby,
+                Math.max(primary, roles().highestMember()),
+                Replication.ASYNCHRONOUS,
+                view.spec().isCache() ? roles().nodes() : List.of());
+    }
+}

@@ -1,0 +1,125 @@
+package io.gantry.control.services.engines.plan;
+
+import io.gantry.control.aws.core.WorkerKey;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Observation;
+import io.gantry.control.services.engines.core.ServerCopy;
+import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.engines.core.Verification;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Says what a server without a primary waits for, and names a command that works in that state. */
+record RecoveryAdvice(ServerView view, Observation seen) {
+    /** What a server waits for while its roles are unverified. */
+    String whileUnverified() {
+        var verification = new Verification(view, seen);
+        String waits = "The control plane was restored, and waits ";
+        return verification
+                .awaitedWorker()
+                .map(worker ->
+                        waits + "for the worker %s, which may have newer data.".formatted(worker.id()) + ifGone(worker))
+                .or(() -> verification
+                        .awaitedMember()
+                        .map(member ->
+                                (waits + "for a copy of the data. " + Objects.requireNonNullElse(member.obstacle(), ""))
+                                                .strip()
+                                        + ifGone(member)))
+                .orElse(waits + "for the copies of the data.");
+    }
+
+    /** Why the primary does not run; null if nothing is known. */
+    @Nullable String forPrimary() {
+        ServerCopy primary = view.primary();
+        if (view.spec().isCache() || view.row() == null) {
+            return primary.obstacle();
+        }
+        if (!primary.isLost(0) || primary.hasFinalSnapshot()) {
+            String obstacle = primary.obstacle();
+            return obstacle == null ? null : obstacle + ifGone(primary);
+        }
+        return (primary.volume() == null
+                        ? "Its primary is on a worker that the restored control plane does not know. If that worker still exists, give it a new key, and it serves again. "
+                        : "The data of its primary is gone. ")
+                + withoutPrimary();
+    }
+
+    /** Whether no member of a database can serve again. */
+    boolean needsRestore() {
+        return !view.spec().isCache()
+                && !view.spec().holdsQueues()
+                && view.primary().isGone()
+                && (!view.hasStandbyCopy() || seen.standby().lacksData());
+    }
+
+    private String withoutPrimary() {
+        ServerCopy standby = view.standby();
+        if (view.hasStandbyCopy() && !seen.standby().lacksData()) {
+            if (seen.standby().values().isEmpty()) {
+                return ("It waits for its standby. " + Objects.requireNonNullElse(standby.obstacle(), "")).strip()
+                        + ifGone(standby);
+            }
+            return view.spec().holdsQueues()
+                    ? "Its standby takes over within ten minutes."
+                    : "To go on with its standby, which may lack the last commits, run \"aws rds reboot-db-instance --db-instance-identifier %s --force-failover\"."
+                            .formatted(instance());
+        }
+        if (view.spec().holdsQueues()) {
+            return "The queues start empty within ten minutes.";
+        }
+        return hasSnapshot()
+                ? "Restore a snapshot to a new instance; \"aws rds describe-db-%ssnapshots\" lists them."
+                        .formatted(isCluster() ? "cluster-" : "")
+                : "It has no snapshot. To delete it, run \"aws rds delete-db-instance --db-instance-identifier %s --skip-final-snapshot\"."
+                        .formatted(instance());
+    }
+
+    private boolean hasSnapshot() {
+        return IntStream.rangeClosed(1, view.server().roles().lastMember())
+                .mapToObj(view::member)
+                .flatMap(member -> EbsState.snapshotsOf(view.state(), member.volumeId()))
+                .anyMatch(row -> row.model().completed());
+    }
+
+    private String instance() {
+        return dimension("DBInstanceIdentifier");
+    }
+
+    private boolean isCluster() {
+        return !dimension("DBClusterIdentifier").isEmpty();
+    }
+
+    private String dimension(String name) {
+        return view.spec().dimensions().stream()
+                .filter(pair -> pair.getFirst().equals(name))
+                .map(List::getLast)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Data in Ceph needs no command to leave its worker. */
+    private String ifGone(ServerCopy member) {
+        Worker worker = member.worker();
+        return worker == null || member.isShared() ? "" : ifGone(worker);
+    }
+
+    private String ifGone(Worker worker) {
+        if (worker.connected()) {
+            return "";
+        }
+        boolean hasKey = view.state()
+                .get(WorkerKey.TABLE)
+                .values()
+                .anyMatch(key -> worker.id().equals(key.instance()));
+        String command = hasKey
+                ? "gantry workers revoke " + worker.id()
+                : "aws ecs deregister-container-instance --force %s--container-instance %s"
+                        .formatted(
+                                FargatePool.isProxy(worker) ? "" : "--cluster " + worker.cluster() + ' ', worker.id());
+        return " If that worker is gone for good, run \"%s\".".formatted(command);
+    }
+}

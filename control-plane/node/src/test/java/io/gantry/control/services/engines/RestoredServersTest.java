@@ -1,0 +1,229 @@
+package io.gantry.control.services.engines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.agent.FakeVolumeWorker;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.engines.controller.ProbeTransport;
+import io.gantry.control.services.engines.core.Report;
+import io.gantry.control.services.engines.core.Roles;
+import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.rds.core.DatabaseLifecycle;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.rds.RdsClient;
+import software.amazon.awssdk.services.rds.model.DBInstance;
+
+/** A database whose members have changed since the backup that the control plane is restored from. */
+final class RestoredServersTest {
+    private final FakeVolumeWorker.Site site = new FakeVolumeWorker.Site();
+
+    /** The stamp on each member's volume. */
+    private final Map<Integer, String> accepted = new HashMap<>();
+
+    private TestNode node = new TestNode();
+    private final FakeVolumeWorker first;
+    private final FakeVolumeWorker second;
+    private final State backup;
+    private int ports;
+
+    RestoredServersTest() {
+        node.probes = this::probe;
+        node.client(EcsClient.builder()).createCluster(r -> r.clusterName("default"));
+        first = worker();
+        rds().createDBInstance(r -> r.dbInstanceIdentifier("shop")
+                .engine("postgres")
+                .dbInstanceClass("db.t3.micro")
+                .allocatedStorage(20)
+                .backupRetentionPeriod(0)
+                .publiclyAccessible(false)
+                .masterUsername("app")
+                .masterUserPassword("correct-horse"));
+        pass();
+        second = worker();
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+        backup = node.log.state();
+        node.time.advance(Duration.ofSeconds(1));
+    }
+
+    private FakeVolumeWorker worker() {
+        var worker = new FakeVolumeWorker(
+                node, site, 100, "ecs.capability.container-restart-policy", "ecs.capability.container-ordering");
+        node.submit(new InstanceCommand.PutAttributes(List.of(
+                new InstanceCommand.NamedAttribute(worker.id, VpcNetwork.MODE_ATTRIBUTE, "enforced"),
+                new InstanceCommand.NamedAttribute(worker.id, VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2.1:" + ++ports))));
+        return worker;
+    }
+
+    private RdsClient rds() {
+        return node.client(RdsClient.builder());
+    }
+
+    private DBInstance database() {
+        return rds().describeDBInstances().dbInstances().getFirst();
+    }
+
+    private String message() {
+        return database().statusInfos().getFirst().message();
+    }
+
+    private ServerView server() {
+        State state = node.log.state();
+        return new ServerView(
+                state, new DatabaseLifecycle().specs(state).findFirst().orElseThrow());
+    }
+
+    private void pass() {
+        node.time.advance(Duration.ofSeconds(60));
+    }
+
+    /** A healthy engine. */
+    private CompletableFuture<Report> probe(
+            AccountRegion region, Task task, ProbeTransport.Update update, Duration timeout) {
+        if (!ClusterState.of(node.log.state()).workers().get(task.worker()).connected()) {
+            return CompletableFuture.failedFuture(new IOException("not connected"));
+        }
+        int member = Integer.parseInt(task.group().substring(task.group().lastIndexOf('-') + 1));
+        if (update != null) {
+            accepted.merge(member, update.stamp(), BinaryOperator.maxBy(String::compareTo));
+        }
+        String stamp = accepted.getOrDefault(member, "");
+        String role = stamp.endsWith("-" + member) ? "ready=true streaming=true synchronized=true" : "following=true";
+        return CompletableFuture.completedFuture(
+                Report.parse("has_data=true received=%s accepted=%1$s configured=%1$s %s"
+                        .formatted(stamp, role)
+                        .replace(' ', '\n')));
+    }
+
+    private void addStandbyAndFailOver() {
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        forceFailover();
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+    }
+
+    private void forceFailover() {
+        rds().rebootDBInstance(r -> r.dbInstanceIdentifier("shop").forceFailover(true));
+        pass();
+    }
+
+    private void restore(State from, FakeVolumeWorker... returning) {
+        first.disconnect();
+        second.disconnect();
+        node = node.restoredFrom(from);
+        node.probes = this::probe;
+        for (FakeVolumeWorker worker : returning) {
+            node.time.advance(Duration.ofSeconds(5));
+            worker.connectTo(node);
+        }
+        pass();
+        pass();
+    }
+
+    private void deregister(FakeVolumeWorker worker) {
+        assertThat(message())
+                .contains("run \"aws ecs deregister-container-instance --force --cluster default --container-instance "
+                        + worker.id + '"');
+        node.client(EcsClient.builder())
+                .deregisterContainerInstance(
+                        r -> r.containerInstance(worker.id.toString()).force(true));
+        pass();
+    }
+
+    @Test
+    void aPrimaryThatTheBackupDoesNotKnowStaysThePrimary() {
+        addStandbyAndFailOver();
+        var data = Map.copyOf(second.disk);
+
+        restore(backup, first, second);
+
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+        assertThat(second.disk.keySet()).isEqualTo(data.keySet());
+    }
+
+    @Test
+    void aFormerPrimaryThatMissedItsFailoverIsToldNothingWhileAWorkerIsSilent() {
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        String missed = accepted.get(1);
+        forceFailover();
+        accepted.put(1, missed);
+
+        restore(backup, first);
+        node.time.advance(Duration.ofHours(1));
+        pass();
+
+        assertThat(accepted.get(1)).isEqualTo(missed);
+        assertThat(message()).contains("waits for the worker " + second.id);
+        second.connectTo(node);
+        pass();
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
+    void anUnchangedDatabaseWaitsForNoOtherWorker() {
+        restore(backup, first);
+
+        assertThat(server().server().roles()).isEqualTo(Roles.FIRST);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
+    void withoutItsUnknownPrimaryItNamesTheCommandsThatMakeItServe() {
+        addStandbyAndFailOver();
+        restore(backup, first);
+
+        deregister(second);
+
+        assertThat(message()).contains("aws rds reboot-db-instance --db-instance-identifier shop --force-failover");
+        forceFailover();
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+        assertThat(server().primary().worker().id()).isEqualTo(first.id);
+    }
+
+    @Test
+    void aFailoverBetweenKnownMembersIsAdopted() {
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        State withStandby = node.log.state();
+        forceFailover();
+
+        restore(withStandby, first, second);
+
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+        assertThat(server().server().roles().replication()).isEqualTo(Roles.Replication.IN_SYNC);
+    }
+
+    @Test
+    void aDatabaseThatWasDeletedSinceSaysSoAndCanBeDeleted() {
+        rds().deleteDBInstance(r -> r.dbInstanceIdentifier("shop").skipFinalSnapshot(true));
+        node.time.advance(Duration.ofMinutes(2));
+        assertThat(first.disk).isEmpty();
+
+        restore(backup, first, second);
+
+        assertThat(database().dbInstanceStatus()).isEqualTo("failed");
+        assertThat(message())
+                .contains("aws rds delete-db-instance --db-instance-identifier shop --skip-final-snapshot");
+        assertThatThrownBy(this::forceFailover).hasMessageContaining("needs a MultiAZ instance");
+        rds().deleteDBInstance(r -> r.dbInstanceIdentifier("shop").skipFinalSnapshot(true));
+        node.time.advance(Duration.ofMinutes(2));
+        assertThat(rds().describeDBInstances().dbInstances()).isEmpty();
+    }
+}
