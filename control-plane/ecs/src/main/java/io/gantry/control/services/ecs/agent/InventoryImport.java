@@ -2,16 +2,20 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage;
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.KnownTask;
+import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.ServiceTask;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
+import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.log.CommandLog.Committed;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.command.InventoryCommand;
 import io.gantry.control.services.ecs.core.reconcile.TaskAdoption;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
@@ -101,15 +105,21 @@ final class InventoryImport {
         TaskId id = WorkerSession.taskId(task.taskArn());
         InstallationIdentity realm = state.realm();
         Worker worker = state.workers().get(owner.worker());
-        if (arn == null || id == null || realm == null || worker == null || task.ofService() == null) {
+        ServiceTask found = task.ofService();
+        if (arn == null || id == null || realm == null || worker == null || found == null) {
             return null;
         }
         String[] path = arn.resource().split("/", -1);
+        VolumeKey volume = found.volume();
+        var existing = new InventoryCommand.Existing(
+                found.address(),
+                volume == null ? null : new VolumeCopy.Key(worker.id(), volume.id(), volume.generation()));
         return path.length == 3
                         && arn.account().equals(realm.account())
                         && arn.region().equals(realm.region())
                         && state.tasks().get(id) == null
-                ? TaskAdoption.plan(state, worker, path[1], id, task.ofService())
+                ? TaskAdoption.plan(
+                        state, worker, new ServiceKey(path[1], found.service()), id, found.definition(), existing)
                 : null;
     }
 }

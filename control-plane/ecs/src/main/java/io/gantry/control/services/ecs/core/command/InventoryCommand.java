@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.core.command;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ public interface InventoryCommand extends Command {
             implements InventoryCommand {}
 
     /** The private address and the volume that a task already has, if it has any. */
-    record Existing(@Nullable String address, @Nullable VolumeKey volume) {}
+    record Existing(@Nullable String address, VolumeCopy.@Nullable Key volume) {}
 
     /** Records that the state has all that it can adopt of a worker. */
     record VerifyWorker(WorkerId worker) implements InventoryCommand {}

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
-import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.ServiceTask;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.LostHistory;
@@ -12,7 +11,6 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
-import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CapacityProviderStrategyItem;
@@ -23,9 +21,14 @@ public final class TaskAdoption {
 
     /** Null unless the state has the service, and would start that task definition for it. */
     public static InventoryCommand.@Nullable AdoptTask plan(
-            ClusterState state, Worker worker, String cluster, TaskId id, ServiceTask task) {
+            ClusterState state,
+            Worker worker,
+            ServiceKey key,
+            TaskId id,
+            String definitionName,
+            InventoryCommand.Existing existing) {
         long createdAtMillis = IdSource.millisOf(id.high());
-        Service service = state.services().get(new ServiceKey(cluster, task.service()));
+        Service service = state.services().get(key);
         if (service == null || !service.active() || !LostHistory.covers(state.state(), createdAtMillis)) {
             return null;
         }
@@ -34,7 +37,7 @@ public final class TaskAdoption {
                     state.taskDefinitions().get(lane.primary().taskDefinition());
             // A later deployment can have another definition with the same revision number.
             if (definition != null
-                    && definition.key().toString().equals(task.definition())
+                    && definition.key().toString().equals(definitionName)
                     && lane.primary().createdAtMillis() <= createdAtMillis) {
                 return new InventoryCommand.AdoptTask(
                         service.key(),
@@ -44,14 +47,17 @@ public final class TaskAdoption {
                         new TaskCommand.Start(
                                 id,
                                 worker.id(),
-                                Launches.containers(
-                                        definition,
-                                        name -> UUID.nameUUIDFromBytes((id + name).getBytes(StandardCharsets.UTF_8))),
+                                Launches.containers(definition, name -> containerId(id, name)),
                                 Launches.provision(lane, provider(lane, worker), false)),
-                        new InventoryCommand.Existing(task.address(), task.volume()));
+                        existing);
             }
         }
         return null;
+    }
+
+    /** The id that the container first had is lost. */
+    private static UUID containerId(TaskId task, String name) {
+        return new UUID(task.high() + name.hashCode(), task.low());
     }
 
     private static @Nullable String provider(Service lane, Worker worker) {

@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.LostHistory;
@@ -113,10 +112,9 @@ final class InventoryEdits {
             return stale();
         }
         TaskVolume wanted = adopt.launch().footprint().volume();
-        VolumeKey volume = adopt.existing().volume();
-        if (wanted != null && volume != null && EbsState.VOLUMES.find(tx, volume.id()) == null) {
-            tx.apply(new UnknownCopies.Adopt(
-                    new VolumeCopy.Key(worker, volume.id(), volume.generation()), wanted.tags()));
+        VolumeCopy.Key volume = adopt.existing().volume();
+        if (wanted != null && volume != null && EbsState.VOLUMES.find(tx, volume.volumeId()) == null) {
+            tx.apply(new UnknownCopies.Adopt(volume, wanted.tags()));
         }
         edit.serviceRows().put(service.key(), service.planned());
         if (!edit.tasks().adopt(lane, adopt.launch(), adopt.start(), adopt.existing())) {

@@ -4,7 +4,6 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.TaskId;
-import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -54,17 +53,17 @@ final class VolumeEdits {
      *
      * @param mounted the copy that the task already has, if any
      */
-    @Nullable Choice choose(Worker worker, TaskVolume wanted, @Nullable VolumeKey mounted) {
+    @Nullable Choice choose(Worker worker, TaskVolume wanted, VolumeCopy.@Nullable Key mounted) {
         if (mounted == null) {
             return new VolumeSelector(edit.tx, wanted).select(worker);
         }
-        Resource<EbsVolume> row = EbsState.VOLUMES.find(edit.tx, mounted.id());
+        Resource<EbsVolume> row = EbsState.VOLUMES.find(edit.tx, mounted.volumeId());
         if (row == null) {
             return null;
         }
         EbsVolume volume = row.model();
         String last = volume.use().service();
-        boolean usable = new VolumeCopy.Key(worker.id(), mounted.id(), mounted.generation()).equals(volume.copy())
+        boolean usable = mounted.equals(volume.copy())
                 && volume.data().shared() == null
                 && !volume.attached()
                 && !volume.inError()
