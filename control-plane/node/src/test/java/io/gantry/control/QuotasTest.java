@@ -103,10 +103,30 @@ class QuotasTest {
                 .isNull();
 
         // Markers that hide nothing would grow without a limit.
-        assertThatThrownBy(() -> s3.deleteObject(r -> r.bucket("state").key("lock")))
-                .hasMessageContaining("quota of 1 s3.objects");
-        assertThatThrownBy(() -> s3.deleteObject(r -> r.bucket("state").key("other")))
-                .hasMessageContaining("quota of 1 s3.objects");
+        assertThat(s3.deleteObject(r -> r.bucket("state").key("lock")).deleteMarker())
+                .isNull();
+        assertThat(s3.listObjectVersions(r -> r.bucket("state")).deleteMarkers())
+                .hasSize(1);
+    }
+
+    @Test
+    void aBatchWithMissingAndRepeatedKeysIsDeletedAtTheQuota() {
+        S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
+        s3.createBucket(r -> r.bucket("state"));
+        s3.putBucketVersioning(r -> r.bucket("state").versioningConfiguration(v -> v.status("Enabled")));
+        s3.putObject(r -> r.bucket("state").key("lock"), RequestBody.fromString("{}"));
+        setQuotas(Map.of("s3.objects", 1));
+
+        var response = s3.deleteObjects(r -> r.bucket("state")
+                .delete(d -> d.objects(o -> o.key("missing"), o -> o.key("lock"), o -> o.key("lock"))));
+
+        assertThat(response.errors()).isEmpty();
+        assertThat(response.deleted())
+                .extracting(each -> each.key() + ' ' + each.deleteMarker())
+                .containsExactly("missing null", "lock true", "lock true");
+        assertThat(s3.listObjectVersions(r -> r.bucket("state")).deleteMarkers())
+                .extracting(each -> each.key())
+                .containsExactly("lock");
     }
 
     private StateBudget exhaustedBudget() {

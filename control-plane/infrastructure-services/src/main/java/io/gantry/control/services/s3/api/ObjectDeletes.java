@@ -5,9 +5,12 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.s3.core.BucketRow;
 import io.gantry.control.services.s3.core.ObjectCommands;
 import io.gantry.control.services.s3.core.ObjectRow;
+import io.gantry.control.services.s3.core.S3State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
@@ -91,12 +94,15 @@ final class ObjectDeletes {
     private static List<DeletedObject> delete(BucketCall call, List<ObjectCommands.Deletion> deletions) {
         BucketRow bucket = call.bucket();
         String markerId = call.newId();
-        call.commit(new ObjectCommands.Delete(bucket.ref(), deletions, markerId));
+        Set<ObjectCommands.Deletion> committed = commit(call, deletions, markerId);
         return deletions.stream()
                 .map(deletion -> {
                     var deleted = DeletedObject.builder().key(deletion.key()).versionId(deletion.versionId());
                     ObjectRow before =
                             ObjectRow.find(call.state(), bucket.name(), deletion.key(), deletion.versionId());
+                    if (!committed.contains(deletion)) {
+                        return deleted.build();
+                    }
                     if (deletion.versionId() == null && bucket.hasVersions()) {
                         deleted.deleteMarker(true)
                                 .deleteMarkerVersionId(bucket.keepsVersions() ? markerId : ObjectRow.NULL_ID);
@@ -106,5 +112,30 @@ final class ObjectDeletes {
                     return deleted.build();
                 })
                 .toList();
+    }
+
+    /** Returns those that were committed. At a limit, a key that has no object gets no delete marker. */
+    private static Set<ObjectCommands.Deletion> commit(
+            BucketCall call, List<ObjectCommands.Deletion> deletions, String markerId) {
+        BucketRow bucket = call.bucket();
+        try {
+            call.commit(new ObjectCommands.Delete(bucket.ref(), deletions, markerId));
+            return Set.copyOf(deletions);
+        } catch (AwsServiceException failure) {
+            if (!failure.awsErrorDetails().errorCode().equals(S3State.QUOTA_EXCEEDED)) {
+                throw failure;
+            }
+        }
+        List<ObjectCommands.Deletion> needed = deletions.stream()
+                .distinct()
+                .filter(deletion -> {
+                    ObjectRow latest = ObjectRow.find(call.state(), bucket.name(), deletion.key(), null);
+                    return deletion.versionId() != null || (latest != null && latest.data() != null);
+                })
+                .toList();
+        if (!needed.isEmpty()) {
+            call.commit(new ObjectCommands.Delete(bucket.ref(), needed, markerId));
+        }
+        return Set.copyOf(needed);
     }
 }

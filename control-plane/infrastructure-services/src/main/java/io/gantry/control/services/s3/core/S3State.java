@@ -37,7 +37,7 @@ public final class S3State {
     static final Reply.Rejected CONTENT_EXPIRED =
             new Reply.Rejected("RequestTimeout", "The upload took too long and was discarded. Please try again.");
 
-    private static final String QUOTA_EXCEEDED = "ServiceQuotaExceededException";
+    public static final String QUOTA_EXCEEDED = "ServiceQuotaExceededException";
 
     private static final StoredItem.Kind OBJECT =
             new StoredItem.Kind("S3 objects", "upload them again, or delete them");
