@@ -22,6 +22,8 @@ import io.gantry.control.admin.WaiverCalls;
 import io.gantry.control.admin.Why;
 import io.gantry.control.admin.backup.BackupScheduler;
 import io.gantry.control.admin.backup.BackupWriter;
+import io.gantry.control.admin.backup.UnknownBlobDiscard;
+import io.gantry.control.admin.backup.UnknownBlobExport;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.ServiceModule;
@@ -33,6 +35,7 @@ import io.gantry.control.metrics.HeadroomReport;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.SensitiveCall;
+import io.gantry.control.peer.BlobLists;
 import io.gantry.control.peer.DataHandoff;
 import io.gantry.control.peer.DataSync;
 import io.gantry.control.peer.EventPeers;
@@ -44,6 +47,7 @@ import io.gantry.control.status.FindingCalls;
 import io.gantry.control.status.HeadroomCalls;
 import io.gantry.control.status.NodeHeadroom;
 import io.gantry.control.status.NodeProbes;
+import io.gantry.control.status.RedundancyCall;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +66,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         var members = new RaftMemberCalls(raft.membership(), node.peerClient, new DataHandoff(node.peerCalls, sync));
         Map<String, OperatorCall> calls = new HashMap<>(members.byName());
         calls.putAll(sync.byName());
+        calls.put("redundancy", new RedundancyCall(context, node.peerCalls, state -> Modules.blobs(modules, state)));
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
@@ -76,6 +81,7 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         calls.putAll(new FaultCalls(raft, commands, catalog.apis(), random).byName());
         calls.putAll(new SecretsKeyCalls(context).byName());
         calls.putAll(new UnknownVolumeCalls(raft, commands).byName());
+        calls.put("discard-unknown-blobs", new UnknownBlobDiscard(context));
         calls.putAll(new WaiverCalls(context, catalog, modules).byName());
         calls.put(
                 "advise",
@@ -121,7 +127,9 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
         node.closer.on(backups).start();
         node.metrics.gauges(backups.gauges());
         downloads.put("create-backup", backups);
+        downloads.put("export-unknown-blobs", _ -> new UnknownBlobExport(node.context).open());
         downloads.putAll(node.storage.downloads());
+        downloads.putAll(new BlobLists(node.context.storage().blobs(), node.peerCalls).downloads());
         downloads.putAll(new ServicePeers(node.peerCalls).downloads(modules));
         return downloads;
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.List;
+import java.util.Map;
 
 /** An object store on the heap that a test can disconnect or corrupt. */
 public final class FaultyStore implements BlobStore {
@@ -86,6 +87,11 @@ public final class FaultyStore implements BlobStore {
     @Override
     public List<String> list(String prefix) throws IOException {
         return connect().list(prefix);
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        return connect().sizes();
     }
 
     @Override

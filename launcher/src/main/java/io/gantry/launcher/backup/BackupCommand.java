@@ -15,7 +15,9 @@ import picocli.CommandLine.Model.CommandSpec;
             BackupCreateCommand.class,
             BackupListCommand.class,
             BackupVerifyCommand.class,
-            BackupRestoreCommand.class
+            BackupRestoreCommand.class,
+            ExportUnknownCommand.class,
+            DiscardUnknownCommand.class
         })
 public final class BackupCommand implements Runnable {
     @CommandLine.Spec
@@ -23,6 +25,7 @@ public final class BackupCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Which one: create, list, verify or restore?");
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "Which one: create, list, verify, restore, export-unknown or discard-unknown?");
     }
 }

@@ -108,7 +108,14 @@ public final class Membership {
     public void replace(String old, String id, String address, boolean force) {
         if (size() < 3) {
             add(id, address);
-            remove(old, force);
+            try {
+                remove(old, force);
+            } catch (ApiClient.RefusedException | Failure failed) {
+                throw new Failure(
+                        "%s%n%s is a member now, so go on with \"gantry members remove %s\"."
+                                .formatted(failed.getMessage(), id, old),
+                        failed);
+            }
             return;
         }
         ApiClient leader = change(

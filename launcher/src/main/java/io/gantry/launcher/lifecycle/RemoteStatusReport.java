@@ -36,14 +36,18 @@ final class RemoteStatusReport {
     }
 
     String text() {
-        return hasQuorum()
-                ? new Membership(remote, new Progress(System.out)).table()
-                        + ClusterTables.clusters(remote.reader())
-                        + WaiversCommand.summary(remote)
-                        + UnknownVolumesCommand.summary(remote)
-                        + warnings(remote)
-                        + findings(remote)
-                : new QuorumReport(poll, false).text();
+        if (!hasQuorum()) {
+            return new QuorumReport(poll, false).text();
+        }
+        CompletableFuture<RedundancyReport> redundancy = RedundancyReport.ask(remote);
+        String members =
+                new Membership(remote, new Progress(System.out)).table().toString();
+        String rest = ClusterTables.clusters(remote.reader())
+                + WaiversCommand.summary(remote)
+                + UnknownVolumesCommand.summary(remote)
+                + warnings(remote)
+                + findings(remote);
+        return members + redundancy.join().text() + rest;
     }
 
     ObjectNode json() {
@@ -53,14 +57,15 @@ final class RemoteStatusReport {
     }
 
     static ObjectNode controlPlaneJson(Remote operator, Remote account) {
+        CompletableFuture<RedundancyReport> redundancy = RedundancyReport.ask(operator);
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.set("nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
         json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
         json.set("waivers", WaiversCommand.find(operator));
         json.set("unknownVolumes", UnknownVolumesCommand.find(operator));
         json.set("findings", FindingsText.json(diagnose(operator)));
-        return json.set(
-                "warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
+        json.set("warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
+        return json.set("objectStore", redundancy.join().json());
     }
 
     /** The same members without a quorum. */
@@ -71,7 +76,8 @@ final class RemoteStatusReport {
                 .putNull("clusters")
                 .putNull("waivers")
                 .putNull("findings")
-                .putNull("warnings");
+                .putNull("warnings")
+                .putNull("objectStore");
     }
 
     /** One warning on each line, after an empty line; empty if there is none. */

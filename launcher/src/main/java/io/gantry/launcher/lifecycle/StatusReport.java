@@ -17,6 +17,7 @@ import io.gantry.launcher.text.Table;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -53,12 +54,13 @@ final class StatusReport {
             return text + "\n" + new QuorumReport(poll, true).text();
         }
         Remote operator = operator();
-        return text
-                + ClusterTables.clusters(chosen.apply(operator).reader())
+        CompletableFuture<RedundancyReport> redundancy = RedundancyReport.ask(operator);
+        String rest = ClusterTables.clusters(chosen.apply(operator).reader())
                 + WaiversCommand.summary(operator)
                 + UnknownVolumesCommand.summary(operator)
                 + RemoteStatusReport.warnings(operator)
                 + RemoteStatusReport.findings(operator);
+        return text + redundancy.join().text() + rest;
     }
 
     private Remote operator() {

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** The command that an operator's call comes down to. */
-record SubmittedCall(CommandLog commands) {
+public record SubmittedCall(CommandLog commands) {
     private static final long PATIENCE_MILLIS = 4_500;
 
     /** Submits it; throws what a refusal means to the operator. */
-    void accept(Command command) {
+    public void accept(Command command) {
         switch (await(commands.submit(command)).reply()) {
             case Reply.Refused refused -> throw OperatorRefused.invalid(refused.message());
             case Reply.Rejected rejected -> throw OperatorRefused.invalid(rejected.message());

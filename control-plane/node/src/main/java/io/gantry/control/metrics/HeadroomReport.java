@@ -1,11 +1,13 @@
 package io.gantry.control.metrics;
 
+import io.gantry.common.config.Sizes;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.Headroom.Kind;
 import io.gantry.control.aws.Headroom.Unit;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.content.ContentLimits;
+import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Quotas;
@@ -55,6 +57,7 @@ public record HeadroomReport(NodeContext node, List<ServiceModule> modules, Supp
     private Stream<Headroom> shared(State root) {
         return Stream.of(
                         objectStore(),
+                        unknownBlobs(root),
                         Quotas.usageOfInstallation(root).map(HeadroomReport::quota),
                         root.everywhere()
                                 .flatMap(region -> Quotas.usageOfRegion(region)
@@ -68,6 +71,17 @@ public record HeadroomReport(NodeContext node, List<ServiceModule> modules, Supp
         return limits.quotaBytes() == Long.MAX_VALUE
                 ? Stream.empty()
                 : Stream.of(Headroom.ofLimit(OBJECT_STORE, "", limits.usedBytes(), limits.quotaBytes()));
+    }
+
+    private static Stream<Headroom> unknownBlobs(State root) {
+        return Stream.ofNullable(UnknownBlobs.find(root))
+                .filter(blobs -> blobs.count() > 0)
+                .map(blobs -> Headroom.ofUnknown(
+                        "unknown_blobs",
+                        "the object store",
+                        "",
+                        "%d blobs (%s) are kept. Save them with \"gantry backup export-unknown FILE\", or delete them with \"gantry backup discard-unknown\"."
+                                .formatted(blobs.count(), Sizes.format(blobs.bytes()))));
     }
 
     private static Headroom quota(Quotas.Usage usage) {

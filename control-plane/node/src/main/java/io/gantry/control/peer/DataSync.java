@@ -8,7 +8,6 @@ import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
-import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -37,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class DataSync {
     private static final String SYNC = "sync-data";
-    private static final String LIST = "blob-list";
+
     private static final Duration WAIT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETENTION = Duration.ofMinutes(5);
@@ -60,11 +59,10 @@ public final class DataSync {
 
     private record Pass(AtomicInteger remaining, CompletableFuture<Progress> result) {}
 
-    private record Listing(Set<String> ids) {}
-
     private final NodeContext node;
     private final BlobStore blobs;
     private final PeerCalls peers;
+    private final BlobLists lists;
     private final Function<State, Stream<String>> used;
     private final Map<String, Pass> passes = new ConcurrentHashMap<>();
 
@@ -73,12 +71,13 @@ public final class DataSync {
         this.node = node;
         this.blobs = node.storage().blobs();
         this.peers = peers;
+        this.lists = new BlobLists(blobs, peers);
         this.used = used;
     }
 
     /** The calls that this node answers for the others. */
     public Map<String, OperatorCall> byName() {
-        return Map.of(SYNC, peers.restrictCall(this::answer), LIST, peers.restrictCall(_ -> list()));
+        return Map.of(SYNC, peers.restrictCall(this::answer));
     }
 
     /** Starts or follows a pass on each of some members, and returns their progress by id. */
@@ -125,7 +124,7 @@ public final class DataSync {
                 return Progress.failed("a node did not send its encryption keys");
             }
             int missingKeys = hasKeyInUse(state) ? 0 : 1;
-            var own = new HashSet<>(ownBlobs());
+            var own = new HashSet<>(lists.own());
             long unavailable = (blobs.isShared() ? Stream.<String>empty() : used.apply(state))
                     .filter(id -> !own.contains(id) && !offered.contains(id))
                     .distinct()
@@ -171,26 +170,8 @@ public final class DataSync {
 
     private Set<String> listOthers(List<String> silent) {
         var ids = new HashSet<String>();
-        for (Peer peer : peers.others()) {
-            try {
-                ids.addAll(read(post(peer, LIST, Map.of()), Listing.class).ids());
-            } catch (IOException failed) {
-                silent.add(peer.id());
-            }
-        }
+        silent.addAll(lists.ofOthers(TIMEOUT, (_, id) -> ids.add(id)));
         return ids;
-    }
-
-    private JsonNode list() {
-        try {
-            return JsonMapper.shared().valueToTree(new Listing(Set.copyOf(ownBlobs())));
-        } catch (IOException failed) {
-            throw OperatorRefused.unavailable("The blobs cannot be listed: " + failed.getMessage());
-        }
-    }
-
-    private List<String> ownBlobs() throws IOException {
-        return blobs.isShared() ? List.of() : blobs.list("");
     }
 
     private CompletableFuture<byte[]> post(Peer peer, String call, Map<String, String> request) {

@@ -18,6 +18,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Removes a node that has blobs which the others lack. */
@@ -60,6 +61,41 @@ class MemberRemovalTest {
             assertThat(refused.body()).contains("n" + leaving + " does not answer", "--force");
             assertThat(remove(trio, leaving, true).statusCode()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void aNodeThatHasLostItsBlobsCopiesThemAgainAndTheStatusFollows() throws Exception {
+        try (var trio = new Trio(directory)) {
+            upload(trio, 1);
+            assertThat(trio.operate(1, "create-backup", "{}").statusCode()).isEqualTo(200);
+            for (int node = 1; node <= Trio.COUNT; node++) {
+                int each = node;
+                Await.PROCESSES.until(
+                        "an object and a backup on each node", () -> files(each).size() == 4);
+            }
+            trio.stop(3);
+            for (int node : others(1)) {
+                for (Path blob : files(node)) {
+                    Files.delete(blob);
+                }
+            }
+            assertThat(redundancy(trio))
+                    .hasToString(
+                            "{\"blobs\":4,\"singleCopy\":4,\"unavailable\":0,\"toCopy\":{\"n1\":0,\"n2\":4},\"silent\":[\"n3\"],\"safeToLoseNode\":false}");
+
+            trio.start(3);
+
+            Await.PROCESSES.until(
+                    "two copies of each",
+                    () -> redundancy(trio).path("safeToLoseNode").asBoolean());
+            assertThat(files(1))
+                    .allMatch(blob -> others(1).stream()
+                            .anyMatch(node -> Files.exists(blobs(node).resolve(blob.getFileName()))));
+        }
+    }
+
+    private static JsonNode redundancy(Trio trio) throws Exception {
+        return JsonMapper.shared().readTree(trio.operate(1, "redundancy", "{}").body());
     }
 
     private static void upload(Trio trio, int node) {

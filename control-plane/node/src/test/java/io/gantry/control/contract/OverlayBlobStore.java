@@ -4,6 +4,7 @@ import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /** Reads the prepared blobs, but writes and deletes only those of one case. */
 record OverlayBlobStore(BlobStore prepared, BlobStore own) implements BlobStore {
@@ -24,6 +25,11 @@ record OverlayBlobStore(BlobStore prepared, BlobStore own) implements BlobStore 
     @Override
     public List<String> list(String prefix) throws IOException {
         return own.list(prefix);
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        return own.sizes();
     }
 
     @Override

@@ -29,7 +29,9 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         COPIES,
         COUNT,
         /** A setting that the operator can remove. */
-        OBSOLETE
+        OBSOLETE,
+        /** Data that a restored or recovered state lacks. */
+        UNKNOWN
     }
 
     /**
@@ -46,6 +48,11 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
 
     public static Headroom ofLimit(Kind kind, String name, long used, long limit) {
         return new Headroom(kind, name, null, limit - used, thresholdOf(limit));
+    }
+
+    /** A warning about data that a restored or recovered state lacks. The remedy says what it is. */
+    public static Headroom ofUnknown(String label, String subject, String name, String remedy) {
+        return new Headroom(new Kind(label, Unit.UNKNOWN, subject, remedy), name, null, 0, 1);
     }
 
     public static long thresholdOf(long limit) {
@@ -85,6 +92,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
             case ADDRESSES -> "has " + remaining + (remaining == 1 ? " address left" : " addresses left");
             case COPIES -> "has " + remaining + (remaining == 1 ? " copy" : " copies");
             case COUNT -> "has room for " + remaining + " more";
+            case UNKNOWN -> "has data that the restored control plane does not know";
             case OBSOLETE -> "is no longer needed";
             case SECONDS ->
                 remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";

@@ -8,7 +8,10 @@ import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.aws.blob.BlobSweeper;
 import io.gantry.control.aws.core.BackupState;
 import io.gantry.control.aws.core.BackupState.*;
+import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.kernel.blob.BlobStore;
+import io.gantry.control.kernel.state.FeatureLevel;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.metrics.Metrics.Gauge;
 import io.gantry.control.operator.OperatorDownload;
@@ -31,8 +34,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * On the leader, claims the object store and creates and expires backups. On any node, sweeps their blobs and creates a
- * backup when an operator asks.
+ * On the leader, claims the object store, lists its unknown blobs, and creates and expires backups. On any node, sweeps
+ * their blobs and creates a backup when an operator asks.
  */
 public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
@@ -105,9 +108,12 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
             }
         }
         try {
-            if (leading && now >= nextMarkerMillis && (blobs.isShared() || BackupState.claim(state) != null)) {
+            if (leading
+                    && now >= nextMarkerMillis
+                    && (blobs.isShared() || BackupState.claim(state) != null || UnknownBlobs.unlisted(state) != null)) {
                 nextMarkerMillis = now + MARKER_INTERVAL.toMillis();
                 claim();
+                listUnknownBlobs();
                 expire(now);
             }
             if (now >= nextSweepMillis && BackupState.claim(state) != null) {
@@ -125,6 +131,13 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         Duration interval = config.interval();
         StoredBackup latest = BackupState.latest(state);
         return interval != null && (latest == null || now - latest.createdAtMillis() >= interval.toMillis());
+    }
+
+    private void listUnknownBlobs() throws IOException {
+        LostHistory lost = UnknownBlobs.unlisted(node.replica().state());
+        if (lost != null && lost.toMillis() != Long.MAX_VALUE) {
+            new UnknownBlobScan(writer).run(lost);
+        }
     }
 
     private void expire(long now) throws IOException {
@@ -145,7 +158,16 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
         if (blobs.isShared()) {
             mark(claim);
         }
-        if (claim.restored()) {
+        State restored = node.replica().state();
+        if (claim.restored() && FeatureLevel.V5.isIn(restored.level())) {
+            if (UnknownBlobs.unlisted(restored) == null) {
+                // The backup of an earlier release has no period of lost history. Its own row is the newest.
+                writer.commit(new LostHistory.Begin(restored.get(BackupState.BACKUPS)
+                        .values()
+                        .mapToLong(StoredBackup::createdAtMillis)
+                        .max()
+                        .orElse(0)));
+            }
             List<Manifest> found = new BackupReader(blobs).list().manifests();
             writer.commit(new ImportBackups(found.stream().map(Manifest::backup).toList()));
         }

@@ -35,6 +35,8 @@ public record BackupWriter(
     private static final int COMMIT_TIMEOUT_SECONDS = 10;
 
     Manifest write(Claim claim) throws IOException {
+        // Without this key in the backup, content that is written later could not be exported.
+        node.contents().createKey();
         String id = newId(BackupState.MANIFESTS);
         // Before the snapshot is taken, so that no blob of it is deleted while it is written.
         commit(new StartBackup(new StoredBackup(id, claim.installation(), List.of(), List.of())));
@@ -80,7 +82,7 @@ public record BackupWriter(
         return manifest;
     }
 
-    private String newId(BlobIds ids) {
+    String newId(BlobIds ids) {
         return ids.id(node.clock().nowMillis(), node.random().nextLong());
     }
 

@@ -14,13 +14,21 @@ import io.gantry.control.aws.blob.BlobSweeper;
 import io.gantry.control.aws.core.BackupState;
 import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.aws.core.StoredItem;
+import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.LostBlobException;
+import io.gantry.control.kernel.log.TestStates;
 import io.gantry.control.kernel.raft.Backup;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.metrics.HeadroomReport;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,14 +42,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Backups and the sweepers, on one store that several installations can reach. */
 class BackupTest {
@@ -67,7 +80,7 @@ class BackupTest {
             } catch (UncheckedIOException failed) {
                 throw failed.getCause();
             }
-            objects.put(id, content);
+            objects.put(id, content.clone());
         }
 
         @Override
@@ -91,6 +104,12 @@ class BackupTest {
         }
 
         @Override
+        public Map<String, Long> sizes() {
+            return objects.entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, blob -> (long) blob.getValue().length));
+        }
+
+        @Override
         public void delete(String id) {
             objects.remove(id);
         }
@@ -110,7 +129,17 @@ class BackupTest {
         final BlobSweeper sweeper;
 
         Installation(State state, Duration interval) {
-            node = new TestNode(state, new NodeContext.Storage(bucket, 1 << 20));
+            this(new TestNode(state, new NodeContext.Storage(bucket, 1 << 20)), interval);
+        }
+
+        /** One that continues from a state a minute later, with the same keys. */
+        Installation restore(State state) {
+            return new Installation(
+                    node.successor(state, node.context.storage(), MachineProvider.NONE, Duration.ofMinutes(1)), null);
+        }
+
+        private Installation(TestNode node, Duration interval) {
+            this.node = node;
             // Test nodes have the same seed.
             node.context.random().nextBytes(new byte[1024 * started.size()]);
             node.context.calls().events().bind(events::add);
@@ -258,7 +287,7 @@ class BackupTest {
         Manifest older = original.scheduler.create();
         String later = original.store();
         Manifest newer = original.scheduler.create();
-        String garbage = original.store();
+        String afterBoth = original.store();
         Set<String> before = Set.copyOf(bucket.objects.keySet());
 
         var empty = new Installation(State.EMPTY, Duration.ofMinutes(2));
@@ -270,7 +299,119 @@ class BackupTest {
                 new Installation(Backup.read(original.verify(older).snapshot()).asRestored(), null);
         restored.run(5);
         assertThat(bucket.list("owner-")).hasSize(1);
-        assertThat(bucket.objects).containsKeys(later, newer.id()).doesNotContainKey(garbage);
+        assertThat(bucket.objects).containsKeys(later, newer.id(), afterBoth);
+        String garbage = restored.store();
+        restored.used.clear();
+        restored.run(5);
+        assertThat(bucket.objects).doesNotContainKey(garbage);
+    }
+
+    @Test
+    void whatWasWrittenAfterABackupStaysUntilItIsDiscarded() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        String known = original.store();
+        Manifest older = original.scheduler.create();
+        original.run(1);
+        Manifest newer = original.scheduler.create();
+        String later = original.store();
+        Path snapshot = original.verify(older).snapshot();
+
+        var restored = original.restore(Backup.read(snapshot).asRestored());
+        restored.run(2);
+        // A backup of its own lets both earlier ones expire.
+        restored.scheduler.create();
+        restored.run(20);
+
+        assertThat(bucket.objects).containsKey(later).doesNotContainKey(older.id());
+        assertThat(original.verify(newer).missing()).as("of the later backup").isEmpty();
+
+        new UnknownBlobDiscard(restored.node.context).answer(JsonNodeFactory.instance.objectNode());
+        restored.run(3);
+        assertThat(bucket.objects).doesNotContainKeys(known, later, newer.id());
+    }
+
+    @Test
+    void aSecondRestoreKeepsWhatTheFirstFoundAndWhatFollowedIt() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        Path first = original.verify(original.scheduler.create()).snapshot();
+        String afterFirst = original.store();
+        var restored = original.restore(Backup.read(first).asRestored());
+        restored.run(2);
+        Path second = restored.verify(restored.scheduler.create()).snapshot();
+        String afterSecond = restored.store();
+
+        var again = restored.restore(Backup.read(second).asRestored());
+        again.run(6);
+
+        assertThat(bucket.objects).containsKeys(afterFirst, afterSecond);
+        assertThat(UnknownBlobs.find(again.node.log.state()).bytes()).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void aRecoveryKeepsTheBlobsOfItsLostCommands() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        original.run(1);
+        State survivor = original.node.log.state();
+        String lost = original.store();
+
+        var recovered = original.restore(Transitions.recovered(survivor));
+        recovered.run(6);
+        assertThat(bucket.objects).containsKey(lost);
+
+        var discarded = new UnknownBlobDiscard(recovered.node.context).answer(JsonNodeFactory.instance.objectNode());
+        recovered.run(3);
+        assertThat(discarded).hasToString("{\"count\":1,\"bytes\":1}");
+        assertThat(bucket.objects.keySet()).as("only the marker").allMatch(id -> id.startsWith("owner-"));
+    }
+
+    @Test
+    void aBackupOfThePreviousReleaseIsTreatedAlike() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        original.run(1);
+        String later = original.store();
+        State old = Transitions.apply(TestStates.at(FeatureLevel.MINIMUM), new BackupState.ClaimStore("old"), 0)
+                .state();
+
+        original.restore(old.asRestored()).run(8);
+
+        assertThat(bucket.objects).containsKey(later);
+    }
+
+    @Test
+    void unknownContentIsExportedInPlainText() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        Path snapshot = original.verify(original.scheduler.create()).snapshot();
+        byte[] object = new byte[5_000_001];
+        new Random(1).nextBytes(object);
+        String content = original.node
+                .context
+                .contents()
+                .write(new ByteArrayInputStream(object))
+                .id();
+        String damaged = original.node
+                        .context
+                        .contents()
+                        .write(new ByteArrayInputStream(new byte[10]))
+                        .id() + "-0";
+        bucket.objects.get(damaged)[0] ^= 1;
+        String other = original.store();
+        var restored = original.restore(Backup.read(snapshot).asRestored());
+        restored.run(2);
+
+        var archive = new ByteArrayOutputStream();
+        new UnknownBlobExport(restored.node.context).open().writeTo(archive);
+
+        var files = new TreeMap<String, byte[]>();
+        var zip = new ZipInputStream(new ByteArrayInputStream(archive.toByteArray()));
+        for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
+            files.put(entry.getName(), zip.readAllBytes());
+        }
+        assertThat(files).containsOnlyKeys("files/" + content, "blobs/" + damaged, "blobs/" + other);
+        assertThat(files.get("files/" + content)).isEqualTo(object);
+        assertThat(new HeadroomReport(restored.node.context, List.of(), List::of).sharedWarnings())
+                .singleElement()
+                .asString()
+                .contains("5 blobs (4.8 MiB)", "export-unknown");
     }
 
     @Test

@@ -37,6 +37,7 @@ public final class AuditLog implements AutoCloseable {
             "status",
             "summary",
             "headroom",
+            "redundancy",
             "node-headroom",
             "findings",
             "own-findings",

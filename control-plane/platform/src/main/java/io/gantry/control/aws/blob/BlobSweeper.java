@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Deletes the blobs that no row or backup uses, and copies to this node those that it lacks. */
 public final class BlobSweeper {
     private static final Logger log = LoggerFactory.getLogger(BlobSweeper.class);
+    private static final int MAX_CONCURRENT_REPAIRS = 4;
 
     private final NodeContext node;
     private final BlobStore blobs;
@@ -87,23 +89,26 @@ public final class BlobSweeper {
     }
 
     private void repair(Set<String> missing) {
-        int failures = 0;
-        for (String id : missing) {
-            try {
-                blobs.repair(id);
-            } catch (IOException failed) {
-                if (Thread.currentThread().isInterrupted()) {
-                    return;
-                }
-                failures++;
-            }
-        }
+        long failures = missing.stream()
+                .takeWhile(_ -> !Thread.currentThread().isInterrupted())
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_REPAIRS, this::tryRepair))
+                .filter(repaired -> !repaired)
+                .count();
         if (!missing.isEmpty()) {
             log.atInfo()
                     .addKeyValue("missing", missing.size())
                     .addKeyValue("failed", failures)
                     .addKeyValue("prefix", ids.prefix())
                     .log("repaired blobs");
+        }
+    }
+
+    private boolean tryRepair(String id) {
+        try {
+            blobs.repair(id);
+            return true;
+        } catch (IOException failed) {
+            return false;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.ContentState;
+import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,9 +67,10 @@ public final class ContentSweeper implements AutoCloseable {
         }
     }
 
-    /** Sweeps once, if this installation has ever written content. */
+    /** Sweeps once, if this installation may have written content. */
     public void sweep() throws IOException {
-        if (ContentState.key(node.replica().state()) != null) {
+        State state = node.replica().state();
+        if (ContentState.key(state) != null || UnknownBlobs.find(state) != null) {
             sweeper.sweep(root -> root.everywhere()
                     .anyMatch(region -> modules.stream().anyMatch(module -> module.mayAdoptContent(region))));
         }

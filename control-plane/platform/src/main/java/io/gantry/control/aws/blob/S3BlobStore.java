@@ -7,7 +7,10 @@ import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -18,6 +21,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Keeps blobs as objects in a bucket that all nodes share. */
 public final class S3BlobStore implements BlobStore, AutoCloseable {
@@ -88,13 +92,24 @@ public final class S3BlobStore implements BlobStore, AutoCloseable {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        return call(() -> s3
+        return call(() -> objects(prefix).map(this::id).toList());
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        return call(() -> objects("").collect(Collectors.toMap(this::id, S3Object::size)));
+    }
+
+    private Stream<S3Object> objects(String prefix) {
+        return s3
                 .listObjectsV2Paginator(
                         list -> list.bucket(bucket).prefix(keyPrefix + prefix).delimiter("/"))
                 .contents()
-                .stream()
-                .map(object -> object.key().substring(keyPrefix.length()))
-                .toList());
+                .stream();
+    }
+
+    private String id(S3Object object) {
+        return object.key().substring(keyPrefix.length());
     }
 
     @Override

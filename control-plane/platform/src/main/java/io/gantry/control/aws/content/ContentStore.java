@@ -71,6 +71,16 @@ public record ContentStore(
         var _ = write(new Upload(content.id()), new ByteArrayInputStream(bytes), content.size());
     }
 
+    /** Creates the key of all content, unless it exists. */
+    public void createKey() throws StoreException {
+        var _ = log.key();
+    }
+
+    /** The size of the content in blobs that have this many bytes together. */
+    public static long plainSize(long storedBytes) {
+        return storedBytes - Math.ceilDiv(storedBytes, STORED_BYTES) * SegmentCipher.TAG_BYTES;
+    }
+
     /** Whether some of the bytes are known to be gone. */
     public boolean isLost(List<Content> parts) {
         return parts.stream().flatMap(Content::blobs).anyMatch(blobs::isLost);

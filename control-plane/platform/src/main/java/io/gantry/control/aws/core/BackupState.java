@@ -86,6 +86,7 @@ public final class BackupState {
     private BackupState() {}
 
     public static void declare(Schema.Builder schema) {
+        UnknownBlobs.declare(schema);
         schema.tables(BACKUPS, CLAIM)
                 .command("store.claim", FeatureLevel.V2, ClaimStore.class, BackupState::claimStore)
                 .command("store.importBackups", FeatureLevel.V2, ImportBackups.class, BackupState::importBackups)
@@ -123,12 +124,17 @@ public final class BackupState {
                         .orElse(null);
     }
 
-    /** The ids of backups that are past the retention or were abandoned. The latest is kept. */
+    /**
+     * The ids of backups that are past the retention or were abandoned. The latest is kept, and so are those among the
+     * {@link UnknownBlobs}.
+     */
     public static List<String> expired(View state, long nowMillis, Duration retention) {
         StoredBackup latest = latest(state);
+        UnknownBlobs unknown = UnknownBlobs.find(state);
         return state.get(BACKUPS)
                 .values()
                 .filter(backup -> !backup.equals(latest))
+                .filter(backup -> unknown == null || !unknown.includes(backup))
                 .filter(backup -> nowMillis - backup.createdAtMillis()
                         > (backup.complete() ? retention.toMillis() : MAX_WRITE_MILLIS))
                 .map(StoredBackup::id)

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.blob;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Stores immutable blobs. All methods may block and are safe for use by many threads. */
@@ -38,6 +39,9 @@ public interface BlobStore {
 
     /** The ids with a prefix that {@link #delete} can remove. */
     List<String> list(String prefix) throws IOException;
+
+    /** The bytes of each blob that {@link #list} finds with any prefix. */
+    Map<String, Long> sizes() throws IOException;
 
     /** Deletes a blob if it exists. Where each node has a copy, each node deletes its own. */
     void delete(String id) throws IOException;

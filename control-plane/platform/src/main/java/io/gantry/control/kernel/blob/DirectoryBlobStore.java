@@ -9,7 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -100,6 +102,16 @@ public final class DirectoryBlobStore implements BlobStore {
                     .filter(name -> name.startsWith(prefix))
                     .toList();
         }
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        var sizes = new HashMap<String, Long>();
+        for (String id : list("")) {
+            // The length of a file that has been deleted meanwhile is 0.
+            sizes.put(id, file(id).toFile().length());
+        }
+        return sizes;
     }
 
     @Override

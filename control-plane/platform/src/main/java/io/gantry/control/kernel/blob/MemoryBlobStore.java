@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /** Keeps blobs on the heap, for tests and the simulator. */
 public final class MemoryBlobStore implements BlobStore {
@@ -36,6 +37,12 @@ public final class MemoryBlobStore implements BlobStore {
     @Override
     public List<String> list(String prefix) {
         return blobs.keySet().stream().filter(id -> id.startsWith(prefix)).toList();
+    }
+
+    @Override
+    public Map<String, Long> sizes() {
+        return blobs.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, blob -> (long) blob.getValue().length));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -168,6 +169,11 @@ public final class ReplicatedBlobStore implements BlobStore {
     @Override
     public List<String> list(String prefix) throws IOException {
         return local.list(prefix);
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        return local.sizes();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudwatch.store;
 
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.blob.BlobSweeper;
+import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.state.Command;
@@ -91,7 +92,7 @@ final class SegmentMaintenance {
     private CompletableFuture<?> compact() {
         State state = node.replica().state();
         var commands = new ArrayList<Command>();
-        if (state.get(MetricSegments.CURSORS).size() == 0) {
+        if (state.get(MetricSegments.CURSORS).size() == 0 && UnknownBlobs.find(state) == null) {
             return submit(commands);
         }
         try {
