@@ -21,10 +21,12 @@ import io.gantry.control.services.sqs.api.QueueApi;
 import io.gantry.control.services.sqs.controller.BlockingStep;
 import io.gantry.control.services.sqs.controller.MoveTasks;
 import io.gantry.control.services.sqs.controller.QueueMonitor;
+import io.gantry.control.services.sqs.controller.QueueRecovery;
 import io.gantry.control.services.sqs.controller.StoreController;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
+import io.gantry.control.services.sqs.core.UnknownQueues;
 import io.gantry.control.services.sqs.migration.ImportStatus;
 import io.gantry.control.services.sqs.migration.QueueImport;
 import java.time.Duration;
@@ -67,6 +69,7 @@ public final class SqsModule implements ServiceModule {
         return List.of(
                 loop(Duration.ofMillis(500), SqsState::isUsed, () -> new StoreController(queues, settings)),
                 loop(QueueMonitor.PERIOD, SqsState::isUsed, () -> new QueueMonitor(queues, usage)),
+                loop(QueueRecovery.PERIOD, UnknownQueues::needSearch, () -> new QueueRecovery(queues)),
                 loop(QueueImport.PERIOD, state -> SqsState.migration(state) != null, this::newImport),
                 loop(
                         MoveTasks.PERIOD,
@@ -84,7 +87,22 @@ public final class SqsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> headroom(State root) {
-        return Stream.concat(root.everywhere().flatMap(SqsModule::missingCopy), imports.sharedWarnings(root));
+        return Stream.concat(
+                root.everywhere().flatMap(region -> Stream.concat(missingCopy(region), unknownQueues(region))),
+                imports.sharedWarnings(root));
+    }
+
+    private static Stream<Headroom> unknownQueues(State region) {
+        return SqsState.UNKNOWN
+                .list(region, "")
+                .flatMap(row -> row.model().messages().entrySet().stream())
+                .filter(queue -> SqsState.QUEUES.find(region, queue.getKey()) == null)
+                .map(queue -> Headroom.ofUnknown(
+                                "unknown_queue",
+                                "the queue",
+                                queue.getKey(),
+                                "create a queue of that name to get its %d messages back.".formatted(queue.getValue()))
+                        .in(region));
     }
 
     private static Stream<Headroom> missingCopy(State region) {

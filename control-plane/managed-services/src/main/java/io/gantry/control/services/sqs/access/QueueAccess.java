@@ -82,7 +82,10 @@ public record QueueAccess(Queues queues, RequestContext context, Resource<QueueR
         if (row.model().isFifo()) {
             closeElasticMq();
         }
-        SendMessageBatchResponse sent = onStore(queue -> queue.send(entries));
+        SendMessageBatchResponse sent = onStore(queue -> {
+            queues.register(context.region(), row, true);
+            return queue.send(entries);
+        });
         announce();
         return sent;
     }

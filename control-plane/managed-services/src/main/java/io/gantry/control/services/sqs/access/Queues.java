@@ -15,14 +15,17 @@ import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import io.gantry.control.services.sqs.migration.ImportPlan;
 import io.gantry.control.services.sqs.migration.ImportSources;
 import io.gantry.control.services.sqs.postgres.Database;
 import io.gantry.control.services.sqs.postgres.LongPolls;
+import io.gantry.control.services.sqs.postgres.QueueCatalog;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +40,7 @@ public final class Queues {
     private static final long MAX_QUEUED_SECONDS = Database.MAX_WAIT.toSeconds() + 2;
 
     private static final int STORE_ID_LENGTH = 12;
+    private static final int MAX_REGISTERED = 10_000;
 
     private record Slots(Semaphore free, int users) {}
 
@@ -47,6 +51,9 @@ public final class Queues {
     private final ImportSources importSources;
     private final Map<AccountRegion, LongPolls> polls = new ConcurrentHashMap<>();
     private final Map<String, Slots> slots = new ConcurrentHashMap<>();
+
+    /** The queues that this node has put into the catalog, each with the id of its store. */
+    private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
     public Queues(NodeContext node, TaskCommands tasks, EngineSettings settings) {
         this.node = node;
@@ -85,6 +92,20 @@ public final class Queues {
 
     public Database database() {
         return database;
+    }
+
+    /** Puts a queue into its store's catalog, unless this node has. Takes whether it waits for the store. */
+    public void register(AccountRegion region, Resource<QueueRow> row, boolean waits) {
+        State root = node.replica().state();
+        Resource<MessageStore> store = SqsState.store(root.in(region));
+        String key = (store == null ? "" : store.id()) + ' ' + row.model().engineName();
+        if (!registered.contains(key)) {
+            new QueueCatalog(database, region).register(row, root.nowMillis(), waits);
+            if (registered.size() >= MAX_REGISTERED) {
+                registered.clear();
+            }
+            registered.add(key);
+        }
     }
 
     public LongPolls polls(AccountRegion region) {

@@ -12,6 +12,7 @@ import io.gantry.control.services.sqs.core.Depth;
 import io.gantry.control.services.sqs.core.MessageStore;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
+import io.gantry.control.services.sqs.postgres.QueueCatalog;
 import io.gantry.control.services.sqs.postgres.StoreContents;
 import io.gantry.control.services.sqs.postgres.StoreContents.Measurement;
 import java.time.Duration;
@@ -85,6 +86,10 @@ public final class QueueMonitor implements BlockingStep {
             Measurement queue = measured.get(i);
             setFull(scope, row, isFull(queue.bytes(), used, store.capacityBytes(), rows.size()));
             record(scope, row, queue.depth(), queue.ageMillis());
+            if (queue.depth().total() > 0) {
+                // Dead letters and moved messages arrive without a send.
+                queues.register(scope.region(), row, false);
+            }
             if (queue.retainedMillis() > 1_000L * row.model().retentionSeconds()) {
                 expire(contents, row.model().engineName(), row.model().retentionSeconds(), end);
             }
@@ -93,6 +98,8 @@ public final class QueueMonitor implements BlockingStep {
             if (measured.get(rows.size() + i).depth().total() > 0) {
                 expire(contents, retired.get(i).id(), NO_RETENTION, end);
             } else if (now - retired.get(i).createdAtMillis() > MIN_RETIRED_MILLIS) {
+                new QueueCatalog(queues.database(), scope.region())
+                        .remove(QueueCatalog.key(retired.get(i).id()));
                 var _ = scope.commands()
                         .submit(SqsState.RETIRED.deletion(retired.get(i).id()));
             }

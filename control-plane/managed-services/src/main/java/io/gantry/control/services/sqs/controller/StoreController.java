@@ -18,6 +18,10 @@ public record StoreController(Queues queues, EngineSettings settings) implements
         State state = scope.state();
         Resource<MessageStore> row = SqsState.store(state);
         var commands = new ArrayList<>(ImportPlan.cleanUp(state));
+        SqsState.UNKNOWN
+                .list(state, "")
+                .filter(each -> row == null || !each.id().equals(row.id()))
+                .forEach(each -> commands.add(SqsState.UNKNOWN.deletion(each.id())));
         if (row != null) {
             MessageStore old = row.model();
             var resized = new MessageStore(

@@ -47,6 +47,10 @@ public final class SqsState {
             .quota(10_000, "OverLimit")
             .build();
 
+    public static final ResourceType<UnknownQueues> UNKNOWN = ResourceType.of(
+                    "sqs.unknownQueues", UnknownQueues.class, "The store", "AlreadyExists")
+            .build();
+
     private SqsState() {}
 
     public static void declare(Schema.Builder schema) {
@@ -54,6 +58,7 @@ public final class SqsState {
         RETIRED.declare(schema);
         STORES.declare(schema);
         MOVE_TASKS.declare(schema);
+        UNKNOWN.declare(schema);
     }
 
     /** The store that is not being deleted, if any. */
@@ -92,6 +97,7 @@ public final class SqsState {
     public static boolean isUsed(View view) {
         return hasQueues(view)
                 || view.get(RETIRED.table()).size() > 0
+                || view.get(UNKNOWN.table()).size() > 0
                 || view.get(STORES.table()).size() > 0;
     }
 
