@@ -191,6 +191,7 @@ public final class StoreLifecycle implements ServerOwner {
         MessageStore store = row.model();
         // The operator's server outlives the row, so the messages of deleted queues must go first.
         boolean used = SqsState.hasQueues(state)
+                || UnknownQueues.mayBeIn(state, row)
                 || (store.passwords() == null
                         && state.get(SqsState.RETIRED.table()).size() > 0);
         if (isLost(state, row)) {
