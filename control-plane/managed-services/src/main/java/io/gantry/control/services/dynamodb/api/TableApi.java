@@ -47,9 +47,6 @@ public record TableApi(TableEngine engine) {
     private static final int MAX_LISTED = 100;
     private static final int MAX_RECOVERY_DAYS = 35;
 
-    /** Alternator's names have at most 192 characters. */
-    private static final int MAX_NAME_PART = 100;
-
     static final ApiResource<TableRow> TABLE = ApiResource.of(TABLES, "dynamodb:table", "table/")
             .namedBy("TableName")
             .tags(new TagRules("dynamodb:TagResource", VALIDATION).paged(new Paging(MAX_LISTED, VALIDATION)));
@@ -150,23 +147,17 @@ public record TableApi(TableEngine engine) {
         }
         String name = Objects.requireNonNullElse(TABLE.nameIn(context.scope(), request.tableName()), "");
         VALIDATION.unless(name.matches("[\\w.-]{3,255}"), "TableName must have 3 to 255 letters, digits and ._-");
-        new ErrorType("ResourceInUseException")
-                .unless(TABLES.find(context.state(), name) == null, "Table already exists: " + name);
-        String id = context.node().ids().uuid().toString();
-        String engineName = String.join(
-                ".",
-                context.region().account(),
-                context.region().region(),
-                name.substring(0, Math.min(name.length(), MAX_NAME_PART)),
-                id);
-        var first = TableDescription.builder()
-                .tableName(name)
-                .tableId(id)
-                .tableArn(TABLE.arn(context.region(), name))
-                .deletionProtectionEnabled(false)
-                .build();
-        var row = Resource.of(name, new TableRow(engineName, TableViews.own(first, request)))
-                .withTags(RequestMembers.tags(request));
+        Resource<TableRow> old = TABLES.find(context.state(), name);
+        if (old != null) {
+            new ErrorType("ResourceInUseException").unless(isGone(old), "Table already exists: " + name);
+            context.log().restartTimeout();
+        }
+        TableRow first =
+                TableRow.of(context.region(), name, context.node().ids().uuid().toString());
+        String engineName = first.engineName();
+        var model = new TableRow(engineName, TableViews.own(first.own(), request));
+        var row =
+                (old == null ? Resource.of(name, model) : old.withModel(model)).withTags(RequestMembers.tags(request));
         var created = (CreateTableResponse) engine.call(
                 CreateTableRequest.builder()
                         .tableName(name)
@@ -243,6 +234,21 @@ public record TableApi(TableEngine engine) {
         return DeleteTableResponse.builder()
                 .tableDescription(deleted.model().own().copy(it -> it.tableStatus("DELETING")))
                 .build();
+    }
+
+    /** Whether the engine lacks a table, as after the restore of a backup from before its deletion. */
+    private boolean isGone(Resource<TableRow> row) {
+        try {
+            var _ = engine.call(
+                    DescribeTableRequest.builder().tableName(row.id()).build(),
+                    _ -> row.model().engineName());
+            return false;
+        } catch (AwsServiceException error) {
+            if (!error.awsErrorDetails().errorCode().equals("ResourceNotFoundException")) {
+                throw error;
+            }
+            return true;
+        }
     }
 
     private void drop(Resource<TableRow> row) {

@@ -33,7 +33,8 @@ public record TableEngine(@Nullable EngineClient client) {
                 name -> TableApi.TABLE.get(context.scope(), name).model().engineName());
     }
 
-    SdkPojo call(SdkPojo request, UnaryOperator<String> engineName) {
+    /** Takes the engine's name for each name of a table in the request. */
+    public SdkPojo call(SdkPojo request, UnaryOperator<String> engineName) {
         if (client == null) {
             throw ErrorType.VALIDATION.apply(
                     "DynamoDB needs an engine, such as ExtendDB or ScyllaDB's Alternator. Run one, and name its URL in the setting dynamodb-engine of each node.");

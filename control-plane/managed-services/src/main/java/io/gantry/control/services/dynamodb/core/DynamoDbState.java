@@ -1,8 +1,10 @@
 package io.gantry.control.services.dynamodb.core;
 
+import io.gantry.common.model.Arn;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.View;
@@ -21,7 +23,37 @@ public final class DynamoDbState {
      * @param engineName unique among all accounts, regions and tables that ever had its name
      * @param own the members of its description that the engine is not told
      */
-    public record TableRow(String engineName, TableDescription own) {}
+    public record TableRow(String engineName, TableDescription own) {
+        /** Alternator's names have at most 192 characters. */
+        private static final int MAX_NAME_PART = 100;
+
+        /** A new table without settings. */
+        public static TableRow of(AccountRegion region, String name, String id) {
+            return of(
+                    region,
+                    name,
+                    id,
+                    enginePrefix(region) + name.substring(0, Math.min(name.length(), MAX_NAME_PART)) + '.' + id);
+        }
+
+        /** The same for a table that the engine has. */
+        public static TableRow of(AccountRegion region, String name, String id, String engineName) {
+            return new TableRow(
+                    engineName,
+                    TableDescription.builder()
+                            .tableName(name)
+                            .tableId(id)
+                            .tableArn(
+                                    new Arn("dynamodb", region.region(), region.account(), "table/" + name).toString())
+                            .deletionProtectionEnabled(false)
+                            .build());
+        }
+
+        /** Begins the engine's names of the tables of an account and region. */
+        public static String enginePrefix(AccountRegion region) {
+            return region.account() + '.' + region.region() + '.';
+        }
+    }
 
     /**
      * The data of a recovery point, by the id of its job.
