@@ -254,6 +254,36 @@ class AcmeTest {
         assertThat(pebble.count("Issued certificate")).isEqualTo(1);
     }
 
+    /** The authority has completed the backup's order since, and has issued a successor. */
+    @ParameterizedTest
+    @CsvSource({"true,1", "false,7"})
+    void aRestoredBackupGetsACurrentCertificate(boolean whileOrdering, int outageMinutes) throws Exception {
+        createZone();
+        servers.delegated = true;
+        String arn = request("shop.example.test");
+        runUntil("it is ordered", () -> pebble.orders() == 1);
+        State ordering = node.log.state();
+        assertThat(describe(arn).status()).isEqualTo(CertificateStatus.PENDING_VALIDATION);
+        awaitIssued(arn);
+        State issued = node.log.state();
+        String first = describe(arn).serial();
+        acm().renewCertificate(r -> r.certificateArn(arn));
+        runUntil("it is renewed", () -> !describe(arn).serial().equals(first));
+
+        node = node.successor(
+                (whileOrdering ? ordering : issued).asRestored(),
+                node.context.storage(),
+                MachineProvider.NONE,
+                Duration.ofMinutes(outageMinutes));
+
+        if (whileOrdering) {
+            awaitIssued(arn);
+        } else {
+            runUntil("it is renewed again", () -> !describe(arn).serial().equals(first));
+        }
+        assertTrusted(arn);
+    }
+
     @Test
     void aFailedRenewalKeepsTheCertificateAndIsReported() throws Exception {
         createZone();

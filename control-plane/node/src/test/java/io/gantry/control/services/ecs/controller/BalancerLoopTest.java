@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescri
 
 /** The placement of balancers and the health of their targets, with workers that only register. */
 final class BalancerLoopTest {
-    private final TestNode node = new TestNode();
+    private TestNode node = new TestNode();
     private final EcsClient ecs = node.client(EcsClient.builder());
     private final Ec2Client ec2 = node.client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
     private final ElasticLoadBalancingV2Client elb =
@@ -103,6 +103,27 @@ final class BalancerLoopTest {
         pass(31);
         assertThat(placement().nodeOn(lost)).isNull();
         assertThat(interfaces()).hasSize(2);
+    }
+
+    @Test
+    void aRestoredBalancerKeepsItsAddressAndLeavesAWorkerThatHasGoneSince() {
+        WorkerId gone = worker();
+        WorkerId kept = worker();
+        String address = create().dnsName();
+        nodes().forEach(each -> report(each, null));
+        WorkerId spare = worker();
+        Placement.Node unchanged = placement().nodeOn(kept);
+
+        node = node.restoredFrom(node.log.state());
+        List.of(kept, spare)
+                .forEach(id -> node.submit(new ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null))));
+        pass(35);
+        report(placement().nodeOn(spare), null);
+        pass(35);
+
+        assertThat(placement().address()).isEqualTo(address);
+        assertThat(placement().nodeOn(gone)).isNull();
+        assertThat(nodes()).hasSize(2).contains(unchanged).noneMatch(Placement.Node::retired);
     }
 
     @Test
