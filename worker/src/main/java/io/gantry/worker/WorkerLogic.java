@@ -2,6 +2,7 @@ package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
 import io.gantry.common.acs.AcsMessage.GantryFaultStatusMessage;
+import io.gantry.common.acs.AcsMessage.GantryFileSystemListMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
@@ -124,6 +125,11 @@ public final class WorkerLogic {
     /** Reports the status of faults. May be called from any thread. */
     public void report(GantryFaultStatusMessage status) {
         loop.run(() -> session.report(status));
+    }
+
+    /** Reports the directories of file systems. May be called from any thread. */
+    public void report(GantryFileSystemListMessage directories) {
+        loop.run(() -> session.report(directories));
     }
 
     /** Where the desired faults go; set before the worker begins. */

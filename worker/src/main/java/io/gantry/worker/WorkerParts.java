@@ -327,7 +327,7 @@ final class WorkerParts implements AutoCloseable {
             tasks.sendNetworksTo(balancers::update);
         }
         efs = new SharedDirectoryMonitor(
-                config.efs(), mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted));
+                config.efs(), mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted), tasks::report);
         tasks.sendDeletionsTo(efs::delete);
         efs.start();
     }

@@ -34,6 +34,7 @@ public final class AcsCodec {
             AcsMessage.GantryBalancerMessage.class,
             AcsMessage.GantryBalancerPatchMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,
+            AcsMessage.GantryFileSystemListMessage.class,
             AcsMessage.GantryImagesMessage.class,
             AcsMessage.GantryFaultMessage.class,
             AcsMessage.GantryFaultStatusMessage.class,

@@ -18,6 +18,7 @@ import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -526,6 +527,18 @@ public sealed interface AcsMessage {
      */
     record GantryFileSystemDeletionMessage(List<FileSystemKey> fileSystems) implements AcsMessage {
         public GantryFileSystemDeletionMessage {
+            fileSystems = List.copyOf(fileSystems);
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: some of the EFS file systems that have a directory. All are sent again in
+     * each {@link #PERIOD}; it is not acknowledged.
+     */
+    record GantryFileSystemListMessage(List<FileSystemKey> fileSystems) implements AcsMessage {
+        public static final Duration PERIOD = Duration.ofSeconds(30);
+
+        public GantryFileSystemListMessage {
             fileSystems = List.copyOf(fileSystems);
         }
     }

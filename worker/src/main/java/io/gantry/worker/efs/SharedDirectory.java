@@ -2,9 +2,12 @@ package io.gantry.worker.efs;
 
 import io.gantry.common.model.FileSystemKey;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,32 @@ public record SharedDirectory(@Nullable Path root) {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         return directory;
+    }
+
+    /** The file systems that have a directory. Other entries, such as {@code lost+found}, are not entered. */
+    List<FileSystemKey> list() throws IOException {
+        var keys = new ArrayList<FileSystemKey>();
+        for (Path account : root != null && isMounted() ? directories(root, "[0-9]*") : List.<Path>of()) {
+            for (Path region : directories(account, "[a-z]*")) {
+                for (Path id : directories(region, "fs-*")) {
+                    keys.add(new FileSystemKey(
+                            account.getFileName().toString(),
+                            region.getFileName().toString(),
+                            id.getFileName().toString()));
+                }
+            }
+        }
+        return keys;
+    }
+
+    private static List<Path> directories(Path parent, String glob) throws IOException {
+        var found = new ArrayList<Path>();
+        try (var entries = Files.newDirectoryStream(parent, glob)) {
+            entries.forEach(found::add);
+        } catch (DirectoryIteratorException failed) {
+            throw new IOException("cannot list " + parent, failed);
+        }
+        return found.stream().filter(Files::isDirectory).toList();
     }
 
     /** Deletes a file system's data. Other workers may be doing the same. */

@@ -1,5 +1,6 @@
 package io.gantry.worker.efs;
 
+import io.gantry.common.acs.AcsMessage.GantryFileSystemListMessage;
 import io.gantry.common.model.FileSystemKey;
 import java.io.IOException;
 import java.util.List;
@@ -7,26 +8,34 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports whether the shared file system is mounted, and removes deleted file systems from it. */
+/**
+ * Reports whether the shared file system is mounted and which file systems it holds, and removes deleted file systems
+ * from it.
+ */
 public final class SharedDirectoryMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedDirectoryMonitor.class);
     private static final long PERIOD_SECONDS = 5;
     private static final long RETRY_SECONDS = 60;
+    private static final int MAX_PER_MESSAGE = 500;
 
     private final SharedDirectory shared;
     private final Consumer<Boolean> mountChanged;
+    private final Consumer<GantryFileSystemListMessage> reports;
     private final ScheduledExecutorService checks = executor("efs-check");
     private final ScheduledExecutorService deletions = executor("efs-delete");
     private @Nullable Boolean mounted;
 
     /** Threads start on first use, so a worker without the directory has none. */
-    public SharedDirectoryMonitor(SharedDirectory shared, Consumer<Boolean> mountChanged) {
+    public SharedDirectoryMonitor(
+            SharedDirectory shared, Consumer<Boolean> mountChanged, Consumer<GantryFileSystemListMessage> reports) {
         this.shared = shared;
         this.mountChanged = mountChanged;
+        this.reports = reports;
     }
 
     private static ScheduledExecutorService executor(String name) {
@@ -37,6 +46,19 @@ public final class SharedDirectoryMonitor implements AutoCloseable {
     public void start() {
         if (shared.root() != null) {
             var _ = checks.scheduleWithFixedDelay(this::check, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
+            var _ = checks.scheduleWithFixedDelay(
+                    this::list, PERIOD_SECONDS, GantryFileSystemListMessage.PERIOD.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private void list() {
+        try {
+            shared.list().stream()
+                    .gather(Gatherers.windowFixed(MAX_PER_MESSAGE))
+                    .map(GantryFileSystemListMessage::new)
+                    .forEach(reports);
+        } catch (IOException failure) {
+            log.atDebug().setCause(failure).log("cannot list the file systems");
         }
     }
 

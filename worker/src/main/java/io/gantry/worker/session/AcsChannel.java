@@ -203,6 +203,7 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryFaultStatusMessage _,
+                    AcsMessage.GantryFileSystemListMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->
                 log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");

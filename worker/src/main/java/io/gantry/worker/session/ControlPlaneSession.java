@@ -260,6 +260,11 @@ public final class ControlPlaneSession {
         acs.send(status);
     }
 
+    /** Sends the directories of file systems, if there is a connection. */
+    public void report(AcsMessage.GantryFileSystemListMessage directories) {
+        acs.send(directories);
+    }
+
     /** Where the desired faults go. */
     public void sendFaultsTo(Consumer<List<DesiredFault>> receiver) {
         acs.sendFaultsTo(receiver);

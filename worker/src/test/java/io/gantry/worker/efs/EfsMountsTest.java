@@ -59,6 +59,15 @@ final class EfsMountsTest {
     }
 
     @Test
+    void onlyTheDirectoriesOfFileSystemsAreListed() throws IOException {
+        Files.createDirectories(directory.resolve("lost+found/a/fs-3"));
+        Files.createDirectories(directory.resolve("111/us-east-1/.restore"));
+        Files.createFile(directory.resolve("333"));
+
+        assertThat(shared.list()).containsExactlyInAnyOrder(KEY, new FileSystemKey("222", "us-east-1", "fs-2"));
+    }
+
+    @Test
     void creationInfoAppliesToEachNewDirectoryAndToNoOther() throws Exception {
         Files.createDirectory(root.resolve("old"));
         Path source = mounts.mount(task("t", new Creation(1000, 2000, 02750), "old", "a b", "c"))

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,9 +34,10 @@ public record HeadroomCalls(HeadroomReport report, PeerCalls peers) {
     private List<String> all() {
         List<CompletableFuture<byte[]>> answers =
                 peers.others().stream().map(this::ask).toList();
-        var warnings = new ArrayList<>(report.ownWarnings());
-        answers.forEach(answer -> warnings.addAll(await(answer)));
-        warnings.sort(null);
+        // The workers of several nodes can report the same.
+        var own = new TreeSet<>(report.ownWarnings());
+        answers.forEach(answer -> own.addAll(await(answer)));
+        var warnings = new ArrayList<>(own);
         warnings.addAll(report.sharedWarnings());
         return warnings;
     }

@@ -167,6 +167,6 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> ownHeadroom() {
-        return telemetry().disks().headroom().stream();
+        return Stream.concat(telemetry().disks().headroom().stream(), sessions().unknownFileSystems());
     }
 }

@@ -43,6 +43,7 @@ record SessionContext(
         Map<InstallationIdentity, Payloads> payloads,
         CommandLog rootCommands,
         List<VolumeWork> volumeWork,
+        UnknownFileSystems unknownFileSystems,
         AtomicReference<@Nullable PublicS3Endpoint> publicEndpoint) {
 
     SessionContext(
@@ -68,6 +69,7 @@ record SessionContext(
                 new HashMap<>(),
                 commands,
                 new CopyOnWriteArrayList<>(),
+                new UnknownFileSystems(clock),
                 new AtomicReference<>());
     }
 
@@ -89,6 +91,7 @@ record SessionContext(
                         payloads,
                         rootCommands,
                         volumeWork,
+                        unknownFileSystems,
                         publicEndpoint);
     }
 

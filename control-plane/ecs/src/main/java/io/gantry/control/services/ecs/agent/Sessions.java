@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.VolumeWork;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.log.CommandLog;
@@ -90,6 +91,11 @@ public final class Sessions implements Replica.Listener {
     /** Adds a service that assigns volumes or jobs to workers; call before agents connect. */
     public void assign(VolumeWork work) {
         context.volumeWork().add(work);
+    }
+
+    /** The warnings about file systems that this node's workers have and the state lacks. Thread-safe. */
+    public Stream<Headroom> unknownFileSystems() {
+        return context.unknownFileSystems().warnings(context.root().state());
     }
 
     /** Gives the tasks that start from now on an S3 endpoint whose presigned URLs work outside tasks. Thread-safe. */

@@ -341,6 +341,9 @@ public final class WorkerSession {
                 reconcile();
             }
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
+            case AcsMessage.GantryFileSystemListMessage(var directories) ->
+                context.unknownFileSystems()
+                        .reported(context.root().state(), context.replica().state(), directories);
             case AcsMessage.GantryFaultStatusMessage report -> faults.received(report);
             case GantryHeartbeatMessage(long number) -> renew(number);
             case AcsMessage.GantryTaskLeasesAck(var held) -> leases.confirmed(held);

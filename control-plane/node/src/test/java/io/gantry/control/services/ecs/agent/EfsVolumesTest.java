@@ -10,6 +10,8 @@ import io.gantry.common.model.FileSystemMount;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
+import io.gantry.control.aws.Headroom;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.services.elb.ElbFixture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,6 +193,37 @@ final class EfsVolumesTest implements Outbound {
                 .policyName("p")
                 .policyDocument(policy("Deny", "elasticfilesystem:*", "\"Resource\": \"*\"")));
         assertThat(failure(asRole)).contains("assumed-role/app", "elasticfilesystem:ClientMount");
+    }
+
+    @Test
+    void aDirectoryThatARestoredStateLacksIsNamedWhileItIsReported() {
+        String removed = efs.createFileSystem(r -> r.creationToken("removed")).fileSystemId();
+        efs.deleteFileSystem(r -> r.fileSystemId(removed));
+        var later = new FileSystemKey(TestNode.ACCOUNT, "eu-west-1", "fs-0123456789abcdef0");
+        var directories = new AcsMessage.GantryFileSystemListMessage(List.of(
+                key,
+                later,
+                new FileSystemKey(TestNode.ACCOUNT, TestNode.REGION, removed),
+                new FileSystemKey("1", "a", "fs-text")));
+        WorkerId worker = fixture.connectWorker(ecs, Map.of(FileSystemKey.CAPABILITY, "true"));
+        var session = sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
+        session.received(directories);
+        node.time.advance(Duration.ofSeconds(1));
+        assertThat(sessions.unknownFileSystems()).as("without a restore").isEmpty();
+
+        node.submit(new LostHistory.Begin(0));
+        session.received(directories);
+        node.time.advance(Duration.ofSeconds(1));
+
+        assertThat(sessions.unknownFileSystems().map(Headroom::warning))
+                .singleElement()
+                .asString()
+                .contains("123456789012/eu-west-1/fs-0123456789abcdef0");
+        for (int i = 0; i < 7; i++) {
+            session.received(new AcsMessage.GantryFileSystemListMessage(List.of(key)));
+            node.time.advance(Duration.ofSeconds(10));
+        }
+        assertThat(sessions.unknownFileSystems()).isEmpty();
     }
 
     @Test
