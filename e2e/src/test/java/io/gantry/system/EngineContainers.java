@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.time.Await;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.Report;
-import io.gantry.control.services.engines.plan.DesiredState;
 import io.gantry.control.services.engines.plan.EngineFiles;
+import io.gantry.control.services.engines.plan.ScriptCalls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,6 +49,13 @@ final class EngineContainers implements AutoCloseable {
 
     /** Starts a container that has no role yet, and builds its image if the machine lacks it. */
     Member start(String engineAndVersion) throws Exception {
+        return start(
+                engineAndVersion,
+                EngineFiles.script(Engine.Version.parse(engineAndVersion).engine()));
+    }
+
+    /** The same with the script of another release. */
+    Member start(String engineAndVersion, String script) throws Exception {
         var version = Engine.Version.parse(engineAndVersion);
         if (sh("docker images -q $1", version.localImage()).isEmpty()) {
             Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "images");
@@ -63,7 +70,7 @@ final class EngineContainers implements AutoCloseable {
                 network,
                 engine == Engine.POSTGRES ? "0" : "999:999",
                 engine.id(),
-                EngineFiles.script(engine),
+                script,
                 version.localImage());
         containers.add(id);
         return new Member(engine, id);
@@ -97,6 +104,7 @@ final class EngineContainers implements AutoCloseable {
         private final Engine engine;
         private final Map<String, String> desired = new HashMap<>();
         private String stamp = "";
+        private Process session;
 
         private Member(Engine engine, String id) throws Exception {
             this.engine = engine;
@@ -122,25 +130,63 @@ final class EngineContainers implements AutoCloseable {
         Member tell(String... variables) throws Exception {
             set(variables);
             stamp = "000000001-%015d-1".formatted(++revision);
-            probe(
+            probe(ScriptCalls.probe(
+                    stamp,
                     desired.entrySet().stream()
                             .map(each -> each.getKey() + "='" + each.getValue() + "'\n")
-                            .collect(Collectors.joining("", "", "# end")),
-                    "probe",
-                    stamp);
+                            .collect(Collectors.joining("", "", "# end\n"))));
             return this;
         }
 
         Report report() throws Exception {
-            return probe("", "probe");
+            return probe(ScriptCalls.PROBE);
         }
 
         /** The supervisor kills all processes when it stops an engine. The control plane repeats such a probe too. */
-        private Report probe(String input, String... arguments) throws Exception {
-            return Report.parse(sh(
-                    "until report=$(docker exec -i $1 \"${@:3}\" <<<\"$2\"); do [ $? = 137 ] || exit 1; done; echo \"$report\"",
-                    Stream.concat(Stream.of(id, input), DesiredState.command(arguments).stream())
-                            .toArray(String[]::new)));
+        private Report probe(String request) throws Exception {
+            while (true) {
+                String preamble = "";
+                if (session == null || !session.isAlive()) {
+                    preamble = EngineFiles.script(engine);
+                    session = new ProcessBuilder(Stream.concat(
+                                            Stream.of("docker", "exec", "-i", id),
+                                            ScriptCalls.sessionOf(preamble).stream())
+                                    .toList())
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start();
+                }
+                String reply = call(preamble + request);
+                if (reply != null) {
+                    assertThat(reply).endsWith(" 0");
+                    return Report.parse(reply);
+                }
+                assertThat(session.waitFor()).as("the status of the session").isIn(0, 137);
+            }
+        }
+
+        /** Null if the session has ended. */
+        private String call(String request) {
+            try {
+                session.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                session.getOutputStream().flush();
+                var reply = new StringBuilder();
+                for (int next = session.getInputStream().read();
+                        next != 0;
+                        next = session.getInputStream().read()) {
+                    if (next < 0) {
+                        return null;
+                    }
+                    reply.append((char) next);
+                }
+                return reply.toString();
+            } catch (IOException ended) {
+                return null;
+            }
+        }
+
+        /** Limits the container to a share of a core; null lifts the limit. */
+        void throttle(Double cores) throws Exception {
+            sh("docker update --cpu-quota $1 $2", cores == null ? "-1" : Long.toString((long) (cores * 100_000)), id);
         }
 
         Member awaitConfigured() {

@@ -252,7 +252,11 @@ public final class Modules implements Schema.Source {
                 new ElastiCacheModule(node, choices.tls(), choices.dnsDomain()),
                 new EnginesModule(
                         node,
-                        new Prober(node, new ExecTransport(tasks), new ServerSecrets(node, choices.tls())),
+                        new Prober(
+                                node,
+                                new ExecTransport(
+                                        tasks, node.clock(), node.loops().leader()),
+                                new ServerSecrets(node, choices.tls())),
                         choices.engines().images(),
                         SERVER_OWNERS),
                 new SqsModule(node, tasks, choices.engines()),

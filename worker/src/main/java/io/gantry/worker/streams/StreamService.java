@@ -52,7 +52,7 @@ public final class StreamService implements AutoCloseable {
     private final ContainerStreams containers;
     private final Function<String, @Nullable LocalTask> tasks;
     private final Map<String, StreamSocket> open = new ConcurrentHashMap<>();
-    private final AtomicInteger carryingCalls = new AtomicInteger();
+    private final AtomicInteger managedStreams = new AtomicInteger();
     private volatile boolean closed;
 
     /**
@@ -149,7 +149,10 @@ public final class StreamService implements AutoCloseable {
     /** Serves the stream, and returns its final control message. */
     private StreamControl serve(GantryStreamMessage order, StreamSocket socket) throws InterruptedException {
         try {
-            if (open.size() - carryingCalls.get() > MAX_STREAMS && !ManagedTasks.owns(order.taskArn())) {
+            if (ManagedTasks.owns(order.taskArn())) {
+                managedStreams.incrementAndGet();
+                socket.onLeft(managedStreams::decrementAndGet);
+            } else if (open.size() - managedStreams.get() > MAX_STREAMS) {
                 throw new IOException("This worker carries %d streams already.".formatted(MAX_STREAMS));
             }
             if (order.kind().equals(GantryStreamMessage.EXEC)) {
@@ -157,8 +160,6 @@ public final class StreamService implements AutoCloseable {
             }
             ContainerStreams.Calls calls = containers.calls();
             if (order.kind().equals(GantryStreamMessage.CALLS) && calls != null && ManagedTasks.owns(order.taskArn())) {
-                carryingCalls.incrementAndGet();
-                socket.onLeft(carryingCalls::decrementAndGet);
                 calls.serve(
                         order.taskArn(),
                         order.containerName().equals(ManagedTasks.FUNCTION) ? null : runtimeId(order),
@@ -166,8 +167,6 @@ public final class StreamService implements AutoCloseable {
                 return new StreamControl.Exit(0);
             }
             if (order.kind().equals(GantryStreamMessage.PORT) && calls != null && ManagedTasks.owns(order.taskArn())) {
-                carryingCalls.incrementAndGet();
-                socket.onLeft(carryingCalls::decrementAndGet);
                 calls.connect(runtimeId(order), Integer.parseInt(order.command().getFirst()), socket);
                 return new StreamControl.Exit(0);
             }

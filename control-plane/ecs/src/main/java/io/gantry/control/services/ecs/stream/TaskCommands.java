@@ -49,6 +49,12 @@ public final class TaskCommands {
         return open(region, streamRequest(StreamRequest.Kind.EXEC, task, command, null), input, maxBytes, timeout);
     }
 
+    /** Starts a command that keeps running; returns at once. */
+    public ExecSession session(AccountRegion region, Task task, List<String> command) {
+        return StreamExecSession.open(() -> Objects.requireNonNull(streams, "The node is starting.")
+                .call(streamRequest(StreamRequest.Kind.EXEC, task, command, null), region));
+    }
+
     /** The last lines that the container has written. */
     public CompletableFuture<String> log(AccountRegion region, Task task, int lines, Duration timeout) {
         return open(region, streamRequest(StreamRequest.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);

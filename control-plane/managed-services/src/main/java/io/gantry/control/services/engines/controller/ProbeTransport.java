@@ -17,8 +17,9 @@ public interface ProbeTransport {
     record Update(String stamp, String text) {}
 
     /**
-     * Gives the update, if there is one, to a running task, and then reads its report. Fails if there is no report
-     * within the timeout; the update may still arrive then.
+     * Gives the update, if there is one, to a running task, and then reads its report. If there is none within the
+     * timeout, it gives {@link Report#slow} for a task that shows signs of life, and fails otherwise. The update may
+     * still arrive then.
      */
     CompletableFuture<Report> probe(AccountRegion region, Task task, @Nullable Update update, Duration timeout);
 }

@@ -7,6 +7,7 @@ import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
@@ -15,7 +16,6 @@ import io.gantry.control.services.engines.core.Report;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerOwner;
-import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.plan.Provisioning;
 import io.gantry.control.services.engines.plan.Step;
@@ -44,6 +44,10 @@ public final class ServerController implements RegionLoop.Step {
     private static final Set<String> STALE_PLAN = Set.of(ResourceType.VERSION_CONFLICT, EngineState.DUPLICATE);
     private static final long STEADY_MILLIS = 10_000;
     private static final long STANDBY_MILLIS = 2_000;
+
+    /** How often the replicas are probed while the primary vouches for them. */
+    private static final long REPLICA_MILLIS = 30_000;
+
     private static final long RETRY_MILLIS = 2_000;
 
     /** A server that stays unsettled for longer is probed at the steady pace. */
@@ -53,6 +57,8 @@ public final class ServerController implements RegionLoop.Step {
     private final Prober prober;
     private final Map<Engine.Version, String> images;
     private final Map<String, Progress> servers = new HashMap<>();
+    private List<ServerView> views = List.of();
+    private long viewedSequence = -1;
 
     /** What this leader remembers of a server. Only a completed future's writes are read. */
     private static final class Progress {
@@ -60,9 +66,19 @@ public final class ServerController implements RegionLoop.Step {
         CompletableFuture<?> supervising = provisioning;
         volatile @Nullable String complaint;
         long retryAtMillis;
+
+        /** The sequence of the last state that needed no provisioning. */
+        long provisionedSequence = -1;
+
         Observation seen = Observation.NONE;
         long seenAtMillis;
+        Observation seenInFull = Observation.NONE;
+        long seenInFullAtMillis;
+        boolean needsFullRound;
         int epoch;
+        long viewedSequence = -1;
+        boolean ready;
+        boolean applied;
         String situation = "";
         long changedAtMillis;
     }
@@ -75,13 +91,21 @@ public final class ServerController implements RegionLoop.Step {
 
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
-        List<ServerSpec> specs =
-                owners.stream().flatMap(owner -> owner.specs(scope.state())).toList();
-        servers.keySet().retainAll(specs.stream().map(ServerSpec::id).collect(Collectors.toSet()));
-        for (ServerSpec spec : specs) {
-            var view = new ServerView(scope.state(), spec);
-            Progress progress = servers.computeIfAbsent(spec.id(), _ -> new Progress());
-            if (progress.provisioning.isDone() && (progress.complaint == null || millis() >= progress.retryAtMillis)) {
+        State state = scope.state();
+        if (state.sequence() != viewedSequence) {
+            views = owners.stream()
+                    .flatMap(owner -> owner.specs(state))
+                    .map(spec -> new ServerView(state, spec))
+                    .toList();
+            viewedSequence = state.sequence();
+            servers.keySet()
+                    .retainAll(views.stream().map(view -> view.spec().id()).collect(Collectors.toSet()));
+        }
+        for (ServerView view : views) {
+            Progress progress = servers.computeIfAbsent(view.spec().id(), _ -> new Progress());
+            if (progress.provisioning.isDone()
+                    && progress.provisionedSequence != viewedSequence
+                    && (progress.complaint == null || millis() >= progress.retryAtMillis)) {
                 progress.provisioning = provision(scope, view, progress);
             }
             if (progress.supervising.isDone() && isDue(view, progress)) {
@@ -101,7 +125,7 @@ public final class ServerController implements RegionLoop.Step {
 
     private CompletableFuture<?> provision(RegionLoop.Scope scope, ServerView view, Progress progress) {
         return CompletableFuture.completedFuture(view)
-                .thenCompose(_ -> takeProvisioningSteps(scope, view))
+                .thenCompose(_ -> takeProvisioningSteps(scope, view, progress))
                 .whenComplete((_, failure) -> {
                     progress.retryAtMillis = millis() + RETRY_MILLIS;
                     progress.complaint = failure == null
@@ -110,15 +134,14 @@ public final class ServerController implements RegionLoop.Step {
                 });
     }
 
-    private CompletionStage<Void> takeProvisioningSteps(RegionLoop.Scope scope, ServerView view) {
+    private CompletionStage<Void> takeProvisioningSteps(RegionLoop.Scope scope, ServerView view, Progress progress) {
+        List<Step> steps = Provisioning.steps(
+                view, images.get(view.spec().version()), scope.node().ids()::deployment);
+        if (steps.isEmpty()) {
+            progress.provisionedSequence = view.state().sequence();
+        }
         return CompletableFuture.allOf(
-                Provisioning.steps(
-                                view,
-                                images.get(view.spec().version()),
-                                scope.node().ids()::deployment)
-                        .stream()
-                        .map(step -> take(scope, step))
-                        .toArray(CompletableFuture<?>[]::new));
+                steps.stream().map(step -> take(scope, step)).toArray(CompletableFuture<?>[]::new));
     }
 
     private static CompletableFuture<?> take(RegionLoop.Scope scope, Step step) {
@@ -141,27 +164,35 @@ public final class ServerController implements RegionLoop.Step {
 
     private boolean isDue(ServerView view, Progress progress) {
         Server server = view.server();
-        var task = view.primary().task();
         boolean ready = progress.seen.primary().is("ready");
-        String situation = view.spec().fingerprint()
-                + server.stamp()
-                + ready
-                + (task == null ? "" : task.id() + "/" + task.last());
-        if (!situation.equals(progress.situation)) {
-            progress.situation = situation;
-            progress.changedAtMillis = millis();
-            return true;
+        if (progress.viewedSequence != viewedSequence || progress.ready != ready) {
+            var task = view.primary().task();
+            String situation = view.spec().fingerprint()
+                    + server.stamp()
+                    + ready
+                    + (task == null ? "" : task.id() + "/" + task.last());
+            progress.viewedSequence = viewedSequence;
+            progress.ready = ready;
+            progress.applied = view.isApplied();
+            if (!situation.equals(progress.situation)) {
+                progress.situation = situation;
+                progress.changedAtMillis = millis();
+                progress.needsFullRound = true;
+            }
         }
-        boolean eager = !(ready && view.isApplied()) && millis() - progress.changedAtMillis < MAX_EAGER_MILLIS;
+        boolean eager = !(ready && progress.applied) && millis() - progress.changedAtMillis < MAX_EAGER_MILLIS;
         return eager
+                || progress.needsFullRound
                 || millis() - progress.seenAtMillis >= (server.roles().standby() == 0 ? STEADY_MILLIS : STANDBY_MILLIS);
     }
 
-    /** The reports of all members. */
-    private CompletableFuture<Map<Integer, Report>> probe(RegionLoop.Scope scope, ServerView view, Observation last) {
+    /** The reports of all members. Unless the round is full, those of the replicas are their last ones. */
+    private CompletableFuture<Map<Integer, Report>> probe(
+            RegionLoop.Scope scope, ServerView view, Observation last, boolean full) {
         Roles roles = view.server().roles();
-        var reports = new ConcurrentHashMap<Integer, Report>();
+        var reports = new ConcurrentHashMap<>(full ? Map.<Integer, Report>of() : last.members());
         return CompletableFuture.allOf(roles.members().stream()
+                        .filter(member -> full || member == roles.primary())
                         .map(member -> prober.probe(scope.region(), view, view.member(member), last.of(roles, member))
                                 .thenAccept(report -> reports.put(member, report)))
                         .toArray(CompletableFuture<?>[]::new))
@@ -174,8 +205,12 @@ public final class ServerController implements RegionLoop.Step {
         boolean runs = view.spec().intent().goal() == Intent.Goal.RUNNING;
         Observation last = runs && progress.epoch == view.server().roles().epoch() ? progress.seen : Observation.NONE;
         progress.epoch = view.server().roles().epoch();
+        boolean full = progress.needsFullRound
+                || begun - progress.seenInFullAtMillis >= REPLICA_MILLIS
+                || !(progress.applied && last.isSteady(view.server()));
+        progress.needsFullRound = false;
         CompletableFuture<Observation> round = runs
-                ? probe(scope, view, last)
+                ? probe(scope, view, last, full)
                         .thenApply(reports -> last.next(
                                         reports.getOrDefault(roles.primary(), Report.NONE),
                                         reports.getOrDefault(roles.standby(), Report.NONE),
@@ -184,12 +219,23 @@ public final class ServerController implements RegionLoop.Step {
                                 .with(reports))
                 : CompletableFuture.completedFuture(last);
         return round.thenCompose(seen -> {
-                    ServerMetrics.record(scope, view, last, seen, millis() - progress.seenAtMillis);
+                    if (full) {
+                        ServerMetrics.record(
+                                scope,
+                                view,
+                                last.equals(Observation.NONE) ? last : progress.seenInFull,
+                                seen,
+                                millis() - progress.seenInFullAtMillis);
+                        progress.seenInFull = seen;
+                        progress.seenInFullAtMillis = millis();
+                    }
                     progress.seen = seen;
                     progress.seenAtMillis = millis();
                     Command next = Supervision.next(
                             view, seen, progress.complaint, scope.node().clock().nowMillis());
-                    return next == null
+                    // Nothing is decided from the old report of a replica.
+                    progress.needsFullRound = !full && (next != null || !seen.isSteady(view.server()));
+                    return next == null || !full
                             ? CompletableFuture.completedFuture(true)
                             : take(scope, new Step.Commit(next)).thenApply(_ -> true);
                 })

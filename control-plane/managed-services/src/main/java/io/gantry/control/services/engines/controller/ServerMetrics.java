@@ -60,7 +60,8 @@ final class ServerMetrics {
             record(recorder, "FreeableMemory", StandardUnit.BYTES, (double)
                     (memory - now.number("private_bytes") - now.number("shared_bytes")));
         }
-        if (before.number("cpu_micros") >= 0 && elapsedMillis > 0) {
+        // The counter of a slow member is from an unknown time.
+        if (before.number("cpu_micros") >= 0 && elapsedMillis > 0 && !before.isSlow() && !now.isSlow()) {
             double cores = (now.number("cpu_micros") - before.number("cpu_micros")) / (elapsedMillis * 1e3);
             record(
                     recorder,

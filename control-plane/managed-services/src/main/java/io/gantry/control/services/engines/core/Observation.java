@@ -6,7 +6,7 @@ import java.util.function.LongUnaryOperator;
 /**
  * The reports of a server's members in one round.
  *
- * @param downMillis for how long the primary has not been ready
+ * @param downMillis for how long the primary has not been ready, without the rounds in which it was unchecked
  * @param unreplicatedMillis for how long the ready primary has had no standby that streams
  * @param members the reports by member, which include the further replicas of a cache
  */
@@ -44,10 +44,24 @@ public record Observation(
         return new Observation(
                 ofPrimary,
                 ofStandby,
-                ready ? 0 : longer.applyAsLong(downMillis),
+                ready ? 0 : ofPrimary.isUnchecked() ? downMillis : longer.applyAsLong(downMillis),
                 ready && !ofPrimary.is("streaming") && !ofStandby.is("receiving")
                         ? longer.applyAsLong(unreplicatedMillis)
                         : 0);
+    }
+
+    /** Whether all replicas followed the primary under the server's stamp, and the primary says that they keep up. */
+    public boolean isSteady(Server server) {
+        Roles roles = server.roles();
+        return roles.replication() == Roles.Replication.IN_SYNC
+                && primary.is("ready")
+                && (primary.is("streaming")
+                        || primary.number("replicas") == roles.replicas().size())
+                && roles.replicas().stream()
+                        .map(member -> of(roles, member))
+                        .allMatch(replica -> replica.is("following")
+                                && replica.is("reaches_primary")
+                                && replica.text("configured").equals(server.stamp()));
     }
 
     public boolean isFull() {

@@ -1,7 +1,9 @@
 package io.gantry.control.services.engines.core;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What the script in a member's container says, as lines of {@code NAME=VALUE}. */
 public record Report(Map<String, String> values) {
@@ -21,6 +23,23 @@ public record Report(Map<String, String> values) {
                         parts -> parts[1].substring(0, Math.min(parts[1].length(), MAX_VALUE_LENGTH))
                                 .replaceAll("[^ -~]", " "),
                         (first, _) -> first)));
+    }
+
+    /** For a member that lives but has not answered in time: its latest report, if there is one. */
+    public static Report slow(@Nullable Report latest) {
+        var values = new HashMap<>(latest == null ? Map.of("unchecked", "true") : latest.values());
+        values.put("slow", "true");
+        return new Report(Map.copyOf(values));
+    }
+
+    /** Whether the member is slow, so that this repeats what it said earlier. */
+    public boolean isSlow() {
+        return is("slow");
+    }
+
+    /** Whether the member is slow and has said nothing of its engine yet, which is then neither up nor down. */
+    public boolean isUnchecked() {
+        return is("unchecked");
     }
 
     public String text(String name) {

@@ -19,7 +19,7 @@ public final class EngineFiles {
         Stream<String> parts = engine == Engine.POSTGRES
                 ? Stream.of("postgres-roles", "postgres-replication", "postgres-archive")
                 : Stream.empty();
-        return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "supervisor"))
+        return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "probe", "supervisor"))
                 .map(name -> resource(name + ".sh"))
                 .collect(Collectors.joining());
     }

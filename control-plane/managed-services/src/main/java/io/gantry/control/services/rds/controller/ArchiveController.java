@@ -1,11 +1,13 @@
 package io.gantry.control.services.rds.controller;
 
+import io.gantry.common.model.TaskId;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.stream.ExecSession;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerView;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,7 @@ public final class ArchiveController implements RegionLoop.Step {
 
     private final TaskCommands commands;
     private final Semaphore transfers;
+    private final Map<TaskId, ExecSession> sessions = new ConcurrentHashMap<>();
 
     /** By server, when its next round is due; not complete while one runs. */
     private final Map<String, CompletableFuture<Long>> dueAtNanos = new HashMap<>();
@@ -53,6 +57,7 @@ public final class ArchiveController implements RegionLoop.Step {
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         State state = scope.state();
         var store = new WalStore(scope.node(), scope.region().account(), transfers);
+        sessions.values().removeIf(session -> session.closed().isDone());
         var rounds = new HashMap<String, Round>();
         RdsState.DATABASES
                 .list(state, "")
@@ -88,7 +93,7 @@ public final class ArchiveController implements RegionLoop.Step {
                 || !worker.connected()) {
             return Optional.empty();
         }
-        var script = new EngineScript(scope, commands, task);
+        var script = new EngineScript(scope, commands, task, sessions);
         var archiver = new Archiver(scope, store);
         Database.Recovery recovery = database.recovery(state);
         if (recovery != null) {

@@ -74,7 +74,7 @@ record Archiver(RegionLoop.Scope scope, WalStore store) {
     }
 
     private static WalMarker mark(EngineScript script, long minMillis) throws IOException {
-        WalMarker marker = WalMarker.parse(script.text(new byte[0], "mark_wal", minMillis));
+        WalMarker marker = WalMarker.parse(script.textInSession("mark_wal " + minMillis));
         if (marker == null) {
             throw new IOException("the engine's answer is not valid");
         }

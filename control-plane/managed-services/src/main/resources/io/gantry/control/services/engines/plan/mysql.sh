@@ -5,11 +5,16 @@ if [ "$GANTRY_ENGINE" = mariadb ]; then
 else
     server=mysqld client=mysql load_zones=mysql_tzinfo_to_sql reload_tls='ALTER INSTANCE RELOAD TLS'
 fi
+process_name=$server print_end="SELECT 'end';"
 
 # Gantry's own user has no password, and can connect only through the socket.
 sql() {
-    timeout 120 $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout=2 --batch --binary-mode --skip-column-names \
+    timeout "${time_limit:-120}" $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout="${connect_limit:-60}" --batch --binary-mode --skip-column-names \
         --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, autocommit = 1, lock_wait_timeout = 5" "$@"
+}
+
+open_session() {
+    time_limit=0 connect_limit=0 sql --unbuffered
 }
 
 # Some variables have no option, and are only set in the running server.
@@ -157,10 +162,12 @@ configure() {
 # The server's errors, such as too many connections, are answers too. The client's begin with 2.
 answers() {
     local complaint
-    complaint=$(sql -e 'DO 0' 2>&1) || [[ $complaint =~ ERROR\ [13-9] ]]
+    complaint=$(connect_limit=2 sql -e 'DO 0' 2>&1) || [[ $complaint =~ ERROR\ [13-9] ]]
 }
 
 report() {
-    if [ -f "$run/pending" ]; then echo pending_restart=true; fi
-    sql -e "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%'" && echo ready=true
+    local rows
+    if [ -f "$run/pending" ]; then say pending_restart=true; fi
+    query "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%';" &&
+        say ready=true "$rows"
 }

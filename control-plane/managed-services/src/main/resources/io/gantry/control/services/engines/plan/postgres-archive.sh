@@ -41,12 +41,15 @@ END
 # mark_wal MILLIS: prints a marker that is not older than that, the time up to which it follows all commits, and the
 # history of its timeline. An idle engine keeps its last marker.
 mark_wal() {
-    local timeline='' lsn='' millis=0 idle='' through snapshot current
-    load_desired_state && reserve_wal || return
+    local timeline='' lsn='' millis=0 idle='' through snapshot current rows reserved
+    load_desired_state && query "SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint;
+        SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_current_snapshot(), (SELECT pg_current_wal_lsn() - restart_lsn < 2 ^ 26
+        FROM pg_replication_slots WHERE slot_name = '$archive_slot');" || return
+    read -r -d '' through current snapshot reserved <<<"$rows"
+    # A slot that keeps less than 64 MiB is below any limit.
+    if [ "$reserved" != t ]; then reserve_wal || return; fi
     if [ -f "$run/marker" ]; then read -r timeline lsn millis idle <"$run/marker"; fi
-    read -r through current snapshot < <(sql "$run" -c 'SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint' \
-        -c "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8) || ' ' || pg_current_snapshot()" | tr '\n' ' ' && echo)
-    if [ -z "$snapshot" ] || [ "$current $snapshot" != "$timeline $idle" ] || ((millis < $1)); then
+    if [ "$current $snapshot" != "$timeline $idle" ] || ((millis < $1)); then
         commit_marker >"$run/marker.$$" && mv "$run/marker.$$" "$run/marker" && read -r timeline lsn millis idle <"$run/marker" || return
         through=$millis
     fi

@@ -4,6 +4,7 @@ max_stalled_seconds=60
 max_rewind_attempts=3
 # The checks are 2 seconds apart, and the primary drops a silent standby after 10.
 max_isolated_checks=11
+max_unprobed_checks=3
 
 # The condition on pg_stat_replication that excludes logical replication and base backups.
 is_standby="usename = 'rdsadmin' AND application_name = :'standby'"
@@ -36,6 +37,31 @@ has_usable_data() {
         rm /data/incomplete && sync /data
     fi
     [ -d "$PGDATA" ] && [ ! -f /data/incomplete ]
+}
+
+# Whether the volume has complete data, of a primary or a standby. It changes nothing.
+has_data() {
+    [ -d /data/copy ] || { [ -d "$PGDATA" ] && { [ ! -f /data/incomplete ] ||
+        { [ -s /data/incomplete ] && [ "$(content /data/incomplete)" = "$(data_fingerprint)" ]; }; }; }
+}
+
+# Prints the directory in /proc of the process that receives the WAL.
+find_receiver() {
+    local process title
+    for process in /proc/[0-9]*; do
+        if read -r -d '' title <"$process/cmdline" && [[ $title == 'postgres: walreceiver'* ]]; then echo "$process"; fi
+    done
+}
+
+# A primary that crashes or stops ends the receiver. So the costly pg_isready is needed only once for each receiver.
+reaches_primary() {
+    local found=$receiver
+    if [ ! -d "$found" ]; then found=$(find_receiver); fi
+    read -r -t 2 < <(accepts_connections "$primary_address" &&
+        { [ -d "$receiver" ] || pg_isready -q -t 2 -h "$primary_address" -p "$port"; } && echo) && receiver=$found && return
+    kill $!
+    receiver=
+    return 1
 }
 
 # pg_rewind overlooks the WAL that an interrupted crash recovery has not replayed.
@@ -106,11 +132,12 @@ watch_standby() {
         last_progress='' was_restarted=''
     elif ((SECONDS >= ${next_watch:-0})); then
         next_watch=$((SECONDS + max_stalled_seconds))
-        if sent=$(sql "$primary_address" -v "standby=$standby_name" 2>/dev/null <<<"SELECT max(flush_lsn),
+        # The supervisor takes no new role while it waits here.
+        if sent=$(PGCONNECT_TIMEOUT=2 time_limit=60 sql "$primary_address" -v "standby=$standby_name" 2>/dev/null <<<"SELECT max(flush_lsn),
             bool_or(flush_lsn >= pg_current_wal_flush_lsn()) FROM pg_stat_replication WHERE $is_standby") && [[ $sent != *t ]]; then
             progress=$sent$(cksum "$PGDATA/global/pg_control")
         fi
-        if [ -z "$progress" ] || [ "$progress" != "$last_progress" ]; then
+        if [ -z "$progress" ] || [ "$progress" != "$last_progress" ] || is_working RD; then
             last_progress=$progress
         else
             if [ -n "$was_restarted" ]; then touch "$run/outdated"; fi
@@ -141,8 +168,14 @@ watch_replay() {
 # A client that cancels a commit which waits for the standby is told that it succeeded, although a
 # new primary lacks it. A session that is terminated gets no answer. The standby can still connect.
 watch_isolation() {
-    local standbys
-    if [ "$synchronous" = false ] || rm "$run/probed" 2>/dev/null || {
+    local standbys text
+    read_file "$run/probed"
+    if [[ $synchronous = false || $text != "$last_probe" ]]; then
+        unprobed_checks=0 last_probe=$text
+    elif ((++unprobed_checks <= max_unprobed_checks)); then
+        return
+    fi
+    if ((unprobed_checks == 0)) || {
         standbys=$(sql "$run" -v "standby=$standby_name" 2>/dev/null <<<"SELECT count(*) FROM pg_stat_replication WHERE $is_standby") || return
         ((standbys > 0))
     }; then

@@ -97,7 +97,8 @@ grant_public_schemas() {
 }
 
 enables_logical_replication() {
-    grep -qixE 'rds\.logical_replication=(1|on|true)' <<<"$1"
+    local pattern=$'\nrds[.]logical_replication=(1|on|true)\n'
+    [[ $'\n'${1,,}$'\n' =~ $pattern ]]
 }
 
 # Roles do not inherit the attribute REPLICATION, so it follows their membership in rds_replication.

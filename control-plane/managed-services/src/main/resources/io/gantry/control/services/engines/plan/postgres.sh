@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with supervisor.sh.
-stop_signal=INT
+stop_signal=INT process_name=postgres print_end='\echo end'
 
 # Root only prepares the extensions that the master user may create.
 if [ $EUID = 0 ]; then
@@ -11,11 +11,31 @@ fi
 quiet_options=(-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none
     -c client_min_messages=error -c log_min_error_statement=panic -c log_min_duration_statement=-1 -c log_min_duration_sample=-1
     -c default_transaction_read_only=off -c lock_timeout=3s -c pg_stat_statements.track=none -c track_activities=off)
-export HOME=/tmp PGDATA=/data/db PGUSER=rdsadmin PGDATABASE=rdsadmin PGCONNECT_TIMEOUT=2 PGOPTIONS=${quiet_options[*]}
+export HOME=/tmp PGDATA=/data/db PGUSER=rdsadmin PGDATABASE=rdsadmin PGCONNECT_TIMEOUT=60 PGOPTIONS=${quiet_options[*]}
 
 # sql HOST ARGUMENT...
 sql() {
-    PGPASSWORD=$admin_password timeout 60 psql -XAtq -v ON_ERROR_STOP=1 -p "$port" -h "$@"
+    PGPASSWORD=$admin_password timeout "${time_limit:-120}" psql -XAtq -v ON_ERROR_STOP=1 -p "$port" -h "$@"
+}
+
+# Planning would cost more than running the statement of the report.
+open_session() {
+    time_limit=0 PGCONNECT_TIMEOUT=0 sql "$run" -F $'\n' -c 'SET plan_cache_mode = force_generic_plan' -c "PREPARE report(text, pg_lsn) AS
+        SELECT pg_conf_load_time()::text, 'connections=' || count(*), (SELECT 'streaming=true' || chr(10) || 'synchronized=' ||
+            coalesce(sync_state = 'sync' AND flush_lsn >= \$2, false) FROM pg_stat_replication
+            WHERE ${is_standby/:\'standby\'/\$1} AND state = 'streaming' ORDER BY backend_start DESC LIMIT 1)
+        FROM pg_stat_activity WHERE usename <> 'rdsadmin'" -f -
+}
+
+# accepts_connections HOST: asks for GSSAPI encryption, which the engine answers from a new process, and does not log.
+accepts_connections() {
+    { printf '\0\0\0\x08\x04\xd2\x16\x30' >&0 && read -r -N 1; } <>"/dev/tcp/$1/$port"
+}
+
+# Whether the postmaster waits in its main loop. Connecting would cost it a process.
+awaits_connections() {
+    local pid text
+    read -r pid <"$PGDATA/postmaster.pid" && read_file "/proc/$pid/wchan" && [[ $text == *poll* || $text == *select* ]]
 }
 
 quote_parameters() {
@@ -116,7 +136,7 @@ answers() {
 
 configure() {
     local readiness=0
-    pg_isready -q -h "$run" -p "$port" || readiness=$?
+    pg_isready -q -t 30 -h "$run" -p "$port" || readiness=$?
     if [ $readiness -gt 1 ]; then return 1; fi
     kill -HUP "$engine"
     if [ "$role" = standby ]; then return; fi
@@ -132,26 +152,34 @@ configure() {
 }
 
 maintain() {
+    local text
     if [ "$role" = standby ]; then
         if [ -f "$run/configured" ]; then watch_standby && watch_replay; fi
-    elif (($(uptime_seconds) >= ${next_check:-0})) && [ -n "$engine" ] && ! is_launching; then
-        next_check=$(($(uptime_seconds) + 2))
+    elif read_uptime && ((uptime >= ${next_check:-0})) && [ -n "$engine" ] && ! is_launching; then
+        next_check=$((uptime + 2))
         watch_isolation
         if [[ ${parameters,,} == *max_slot_wal_keep_size* ]]; then limit_wal 2>/dev/null; fi
-        if [ -f "$run/configured" ] && enables_logical_replication "$(content "$run/started")"; then grant_replication 2>/dev/null; fi
+        read_file "$run/started"
+        if [ -f "$run/configured" ] && enables_logical_replication "$text"; then grant_replication 2>/dev/null; fi
     fi
 }
 
 report() {
+    local text rows
     if [ "$role" = standby ]; then
-        if [ -f "$run/configured" ]; then echo following=true; fi
-        if [ -n "$primary_address" ] && pg_isready -q -t 2 -h "$primary_address" -p "$port"; then echo reaches_primary=true; fi
+        if [ -f "$run/configured" ]; then say following=true; fi
+        if [ -n "$primary_address" ] && reaches_primary; then say reaches_primary=true; fi
         return
     fi
-    sql 127.0.0.1 -F $'\n' -v "standby=$standby_name" -v "position=$(content "$run/position")" <<END
-SELECT 'ready=true', 'connections=' || count(*) FROM pg_stat_activity WHERE usename <> 'rdsadmin';
-SELECT 'pending_restart=' || bool_or(pending_restart) FROM pg_settings;
-SELECT 'streaming=true', 'synchronized=' || (sync_state = 'sync' AND flush_lsn >= nullif(:'position', '')::pg_lsn)
-FROM pg_stat_replication WHERE $is_standby AND state = 'streaming';
-END
+    # A session outlives a postmaster that hangs.
+    awaits_connections || accepts_connections 127.0.0.1 || return
+    read_file "$run/position"
+    query "EXECUTE report('$standby_name', nullif('${text//[^0-9A-F\/]/}', '')::pg_lsn);" || return
+    say ready=true "${rows#*$'\n'}"
+    # It changes only when the configuration is loaded.
+    text=${rows%%$'\n'*}
+    if [ "$text" != "$loaded_at" ] && query "SELECT 'pending_restart=' || bool_or(pending_restart) FROM pg_settings;"; then
+        loaded_at=$text pending_restart=$rows
+    fi
+    say "$pending_restart"
 }

@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # The desired state and the engine's script set the variables.
-# Runs an engine in its container. The engine's scripts and watchdog.sh precede this one. The engine's
-# define accepts_parameters, write_configuration, launch, configure, answers and report, and may define maintain.
+# Runs an engine in its container. The engine's scripts, watchdog.sh and probe.sh precede this one. The engine's define
+# process_name, accepts_parameters, write_configuration, launch, configure, answers and report, and may define maintain,
+# has_data, and open_session with print_end.
+# What runs every few seconds uses builtins, because processes are most of the cost.
 #
 # usage: supervise      is process 1, and applies the desired state with the highest stamp
 #        probe [STAMP]  stores the desired state on its standard input, if it has a stamp; prints a report
@@ -18,6 +20,20 @@ store() {
 
 content() {
     if [ -f "$1" ]; then printf '%s' "$(<"$1")"; fi
+}
+
+# Sets the variable text, which is empty if the file is missing.
+read_file() {
+    text=
+    if [ -f "$1" ]; then read -r -d '' text <"$1" || true; fi
+}
+
+pause() {
+    read -r -t "$1" <>"$run/idle" || true
+}
+
+wake_supervisor() {
+    if [ -p "$run/wake" ]; then echo 1<>"$run/wake"; fi
 }
 
 fail() {
@@ -75,7 +91,9 @@ free_bytes() {
 }
 
 is_launching() {
-    [ "$(content "/proc/$engine/comm")" = bash ]
+    local text
+    read_file "/proc/$engine/comm"
+    [ "$text" = bash ]
 }
 
 stop_engine() {
@@ -121,7 +139,7 @@ reconcile() {
         fi
         stop_engine
         echo 'The engine has exited and is restarted; see its log.' | tee "$run/problem"
-        sleep 2
+        sleep 1
     fi
     if [ -z "$prepared" ]; then prepare && prepared=true || return; fi
     if [ -z "$engine" ]; then
@@ -141,49 +159,20 @@ reconcile() {
 }
 
 supervise() {
-    local engine='' stamp='' prepared='' role='' start='' starting='' stopping=''
-    rm -f "$run"/{configured,flushed,idle,stopping,uninterruptible}
-    mkfifo "$run/idle"
+    local engine='' stamp='' prepared='' role='' start='' starting='' stopping='' wake
+    rm -f "$run"/{configured,flushed,idle,stopping,uninterruptible,wake}
+    mkfifo "$run"/{idle,wake}
+    exec {wake}<>"$run/wake"
     # The timeout of read would abort a trap that takes time.
-    trap stopping=true TERM INT
+    trap 'stopping=true; wake_supervisor' TERM INT
     while [ -z "$stopping" ]; do
         find_newest
         if [[ $newest > $stamp ]]; then accept; fi
         if [ -n "$stamp" ]; then reconcile; fi
-        read -r -t 0.3 <>"$run/idle"
+        if [ -f "$run/configured" ]; then read -r -t 2 -u $wake; else read -r -t 0.3 -u $wake; fi
     done
     stop_engine
 }
 
-report_usage() {
-    local name value group=/sys/fs/cgroup
-    if value=$(free_bytes); then echo "free_bytes=$value"; fi
-    echo "unflushed_seconds=$(unflushed_seconds)"
-    if [ -f $group/cpuacct/cpuacct.usage ]; then echo "cpu_micros=$(($(<$group/cpuacct/cpuacct.usage) / 1000))"; fi
-    cat $group/{cpu,memory,memory/memory}.stat 2>/dev/null | while read -r name value; do
-        case $name in
-            usage_usec) echo "cpu_micros=$value" ;;
-            anon | rss) echo "private_bytes=$value" ;;
-            shmem) echo "shared_bytes=$value" ;;
-        esac
-    done
-}
-
-probe() {
-    local name received
-    if [ $# = 1 ]; then
-        received=$(mktemp "$run/received.XXXXXXXX") && cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && chmod 400 "$received" && sync "$received" &&
-            mv -f "$received" "$run/desired/$1" || exit
-    fi
-    : >"$run/probed"
-    find_newest
-    echo "received=$newest"
-    echo "accepted=$(content "$accepted")"
-    for name in configured failure problem rejection; do echo "$name=$(content "$run/$name")"; done
-    report_usage
-    if [ -n "$newest" ]; then load_newest && report 2>/dev/null; fi
-    return 0
-}
-
-mkdir -p "$run/desired"
+[ -d "$run/desired" ] || mkdir -p "$run/desired"
 "$@"

@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with supervisor.sh.
-stop_signal=TERM
+stop_signal=TERM process_name=valkey-server
 declare -A info
 
 call() {
-    REDISCLI_AUTH=$admin_password timeout 10 valkey-cli -e -s "$run/socket" --user gantry "$@"
+    REDISCLI_AUTH=$admin_password timeout "${time_limit:-10}" valkey-cli -e -s "$run/socket" --user gantry "$@"
 }
 
 # call_member ADDRESS COMMAND...
@@ -13,14 +13,16 @@ call_member() {
     REDISCLI_AUTH=$admin_password timeout 2 valkey-cli -e "${options[@]}" -h "$1" -p "$port" --user gantry "${@:2}"
 }
 
-# Fills the array info, and counts the keys of all databases in it.
+# Fills the array info, and counts in it the keys of all databases, and the replicas that keep up.
 read_info() {
     local text name value
     text=$(call info clients memory persistence replication keyspace) || return
-    info=([keys]=0)
+    info=([keys]=0 [replicas]=0)
     while IFS=$':\r' read -r name value; do
-        if [[ $name =~ ^db[0-9]+$ && $value =~ ^keys=([0-9]+) ]]; then
+        if [[ $name == db[0-9]* && $value =~ ^keys=([0-9]+) ]]; then
             info[keys]=$((info[keys] + BASH_REMATCH[1]))
+        elif [[ $name == slave[0-9]* && $value =~ state=online,.*lag=[0-2]([^0-9]|$) ]]; then
+            info[replicas]=$((info[replicas] + 1))
         elif [ -n "$value" ]; then
             info[$name]=${value%$'\r'}
         fi
@@ -146,20 +148,20 @@ configure() {
 
 # A replica is following once it has copied a primary since its start, and receiving while it is connected.
 report_replica() {
-    echo "offset=${info[slave_repl_offset]}"
-    if [ "${info[master_link_down_since_seconds]}" != -1 ]; then echo following=true; fi
-    if [ "${info[master_link_status]}/${info[master_host]}" = "up/$primary_address" ]; then echo receiving=true; fi
-    if [ -n "$primary_address" ] && [ "$(call_member "$primary_address" ping)" = PONG ]; then echo reaches_primary=true; fi
+    say "offset=${info[slave_repl_offset]}"
+    if [ "${info[master_link_down_since_seconds]}" != -1 ]; then say following=true; fi
+    if [ "${info[master_link_status]}/${info[master_host]}" = "up/$primary_address" ]; then say receiving=true; fi
+    if [ -n "$primary_address" ] && [ "$(call_member "$primary_address" ping)" = PONG ]; then say reaches_primary=true; fi
 }
 
 report() {
-    if [ -f "$run/pending" ]; then echo pending_restart=true; fi
-    if [ -f "$run/empty" ] && [ "$role" = primary ]; then echo empty=true; fi
-    read_info || return
-    echo "connections=$((info[connected_clients] - 1))"
-    echo "used_bytes=${info[used_memory]}"
+    if [ -f "$run/pending" ]; then say pending_restart=true; fi
+    if [ -f "$run/empty" ] && [ "$role" = primary ]; then say empty=true; fi
+    time_limit=120 read_info || return
+    say "connections=$((info[connected_clients] - 1))"
+    say "used_bytes=${info[used_memory]}"
     if [ "${info[loading]}" != 0 ] || [ -f "$run/closed" ]; then return; fi
-    echo ready=true
-    echo "keys=${info[keys]}"
-    if [ "$role/${info[role]}" = standby/slave ]; then report_replica; fi
+    say ready=true
+    say "keys=${info[keys]}"
+    if [ "$role/${info[role]}" = standby/slave ]; then report_replica; else say "replicas=${info[replicas]}"; fi
 }
