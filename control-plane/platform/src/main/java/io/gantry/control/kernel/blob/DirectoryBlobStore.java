@@ -2,6 +2,7 @@ package io.gantry.control.kernel.blob;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -91,9 +94,20 @@ public final class DirectoryBlobStore implements BlobStore {
         return Files.exists(file(id));
     }
 
+    /** Runs on a platform thread: on a virtual one, a large directory would hold up the node's requests. */
     @Override
     public List<String> list(String prefix) throws IOException {
-        return names(prefix).stream().filter(ID.asMatchPredicate()).toList();
+        var listing = new FutureTask<List<String>>(
+                () -> names(prefix).stream().filter(ID.asMatchPredicate()).toList());
+        Thread.ofPlatform().daemon().name("blob-list").start(listing);
+        try {
+            return listing.get();
+        } catch (ExecutionException failed) {
+            throw new IOException("cannot list " + directory, failed.getCause());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while listing " + directory);
+        }
     }
 
     private List<String> names(String prefix) throws IOException {
