@@ -1,9 +1,7 @@
 package io.gantry.common.doctor;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 
 /** Compares a clock with a node's. A slow answer widens the tolerance, and is no finding. */
 public final class ClockSkew {
@@ -19,28 +17,19 @@ public final class ClockSkew {
 
     /** The finding about the asking machine, if any. The other clock was read during the call. */
     public static List<Finding> check(long askedMillis, long otherMillis, long answeredMillis, String other) {
-        return finding(leadMillis(askedMillis, otherMillis, answeredMillis), other);
+        return finding(
+                leadMillis(askedMillis, otherMillis, answeredMillis), other + "; at 5 minutes, signed requests fail");
     }
 
-    /**
-     * The finding about a node, if it disagrees with at least half of the nodes.
-     *
-     * @param leadsMillis by how much each node's clock is ahead of a common one
-     */
-    public static List<Finding> amongNodes(String node, Map<String, Long> leadsMillis) {
-        Long own = leadsMillis.get(node);
-        if (own == null) {
-            return List.of();
-        }
-        List<Long> differences = leadsMillis.values().stream()
-                .map(other -> own - other)
-                .sorted(Comparator.comparingLong(Math::abs))
-                .toList();
-        return finding(differences.get(differences.size() / 2), "the other nodes");
+    /** The finding about a node whose machine's clock was read during a call, by the installation's time. */
+    public static List<Finding> ofNode(long askedMillis, long machineMillis, long answeredMillis) {
+        return finding(
+                -leadMillis(askedMillis, machineMillis, answeredMillis),
+                "the installation, so the node does not use it");
     }
 
     /** By how much the asker is at least ahead; 0 if its clock was set back during the call. */
-    public static long leadMillis(long askedMillis, long otherMillis, long answeredMillis) {
+    private static long leadMillis(long askedMillis, long otherMillis, long answeredMillis) {
         return answeredMillis < askedMillis ? 0 : Math.clamp(otherMillis, askedMillis, answeredMillis) - otherMillis;
     }
 
@@ -51,7 +40,7 @@ public final class ClockSkew {
         }
         return List.of(HostCheck.CLOCK.finding(
                 skew > MAX_TOLERABLE_SKEW.toMillis() ? Finding.Severity.ERROR : Finding.Severity.WARNING,
-                "the clock is %d s %s that of %s; at 5 minutes, signed requests fail"
+                "the clock is %d s %s that of %s"
                         .formatted(Math.round(skew / 1000.0), leadMillis > 0 ? "ahead of" : "behind", reference),
                 REMEDY));
     }

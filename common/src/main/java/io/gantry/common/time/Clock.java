@@ -11,6 +11,11 @@ public interface Clock {
     /** Nanoseconds from an arbitrary start; never jumps. For measuring durations on one machine. */
     long nanoTime();
 
+    /** How long the machine has been suspended since it started, which {@link #nanoTime} does not count. */
+    default long suspendedMillis() {
+        return 0;
+    }
+
     default Instant now() {
         return Instant.ofEpochMilli(nowMillis());
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class SigV4 implements Authentication {
 
     private final Keys secrets;
     private final Clock clock;
+    private final LongSupplier otherMillis;
     private final KnownClaims claims = new KnownClaims();
     private final Map<KeyName, Mac> keys = new ConcurrentHashMap<>();
 
@@ -48,20 +50,26 @@ public final class SigV4 implements Authentication {
      *     {@link WireException#expiredToken()}
      */
     public SigV4(BiFunction<String, @Nullable String, @Nullable String> secrets, Clock clock) {
-        this(clock, (id, token) -> {
+        this(clock, clock::nowMillis, (id, token) -> {
             String secret = secrets.apply(id, token);
             return secret == null ? null : new Key(secret, null);
         });
     }
 
-    private SigV4(Clock clock, Keys keys) {
+    private SigV4(Clock clock, LongSupplier otherMillis, Keys keys) {
+        this.otherMillis = otherMillis;
         this.secrets = keys;
         this.clock = clock;
     }
 
     /** A verifier that also learns from the keeper of keys whose they are. */
     public static SigV4 of(Keys keys, Clock clock) {
-        return new SigV4(clock, keys);
+        return of(keys, clock, clock::nowMillis);
+    }
+
+    /** The same while it is open which of two times is right: a signature is checked by the one that is closer. */
+    public static SigV4 of(Keys keys, Clock clock, LongSupplier otherMillis) {
+        return new SigV4(clock, otherMillis, keys);
     }
 
     /** The keeper of keys. */
@@ -164,8 +172,11 @@ public final class SigV4 implements Authentication {
     }
 
     private void checkTime(Claim claim) {
-        Instant now = clock.now();
         Instant signed = time(claim.time());
+        long own = clock.nowMillis();
+        long other = otherMillis.getAsLong();
+        long at = signed.toEpochMilli();
+        Instant now = Instant.ofEpochMilli(Math.abs(other - at) < Math.abs(own - at) ? other : own);
         Duration validity = Objects.requireNonNullElse(claim.validity(), SKEW);
         if (now.isAfter(signed.plus(validity))) {
             throw invalid("Signature expired: %s is now earlier than %s (%s - %d min.)"

@@ -2,7 +2,6 @@ package io.gantry.common.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class ClockSkewTest {
@@ -23,10 +22,8 @@ final class ClockSkewTest {
     }
 
     @Test
-    void theNodeThatDisagreesIsNamedAlsoIfItIsTheReference() {
-        var leads = Map.of("n1", 0L, "n2", -60_000L, "n3", -60_100L);
-        assertThat(ClockSkew.amongNodes("n1", leads).getFirst().message()).contains("60 s ahead");
-        assertThat(ClockSkew.amongNodes("n2", leads)).isEmpty();
-        assertThat(ClockSkew.amongNodes("n1", Map.of("n1", 0L))).isEmpty();
+    void aNodeIsComparedWithTheInstallationsTime() {
+        assertThat(ClockSkew.ofNode(0, 60_100, 100).getFirst().message()).contains("60 s ahead", "does not use it");
+        assertThat(ClockSkew.ofNode(0, 50, 100)).isEmpty();
     }
 }

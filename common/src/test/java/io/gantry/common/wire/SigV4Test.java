@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -158,6 +159,19 @@ class SigV4Test {
         Instant later = time.now().plusSeconds(301);
         Map<String, String> early = signed(URI.create("ws://localhost/ws"), null, later);
         assertRefused(get(null, early), Kind.INVALID_SIGNATURE, "Signature not yet current");
+    }
+
+    @Test
+    void eitherOfTwoTimesWillDoButNoneBetweenThem() {
+        Instant other = time.now().plus(Duration.ofDays(3));
+        var undecided = SigV4.of((_, _) -> new SigV4.Key("secret", null), time, other::toEpochMilli);
+        URI uri = URI.create("ws://localhost/ws");
+        for (Instant at : List.of(time.now(), other)) {
+            assertThat(undecided.verify(get(null, signed(uri, null, at))).accessKey())
+                    .isEqualTo("AKID");
+        }
+        assertThatThrownBy(() -> undecided.verify(get(null, signed(uri, null, other.minusSeconds(301)))))
+                .hasMessageContaining("Signature expired");
     }
 
     @Test

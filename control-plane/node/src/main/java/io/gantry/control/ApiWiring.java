@@ -70,7 +70,7 @@ final class ApiWiring {
         raft = node.raft;
         authentication = config.auth() == Auth.NONE
                 ? Authentication.none()
-                : SigV4.of(new Callers(raft, node.clock, Modules.principals()), node.clock);
+                : SigV4.of(new Callers(raft, node.clock, Modules.principals()), node.clock, node.clock::pendingMillis);
         authorizer = new Authorizer(raft, node.clock, Modules.principals());
 
         virtualThreads = Executors.newVirtualThreadPerTaskExecutor();

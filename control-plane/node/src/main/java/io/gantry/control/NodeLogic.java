@@ -1,6 +1,5 @@
 package io.gantry.control;
 
-import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
@@ -9,8 +8,10 @@ import io.gantry.control.kernel.leader.ControllerRunner;
 import io.gantry.control.kernel.leader.DeadlineClock;
 import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
+import io.gantry.control.kernel.leader.LogTimeKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
 import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
@@ -75,14 +76,14 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * @param commonLevel the highest feature level that all nodes know
      */
     public static NodeLogic start(
-            NodeContext node, Clock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
+            NodeContext node, LogClock logClock, Supplier<CompletableFuture<Integer>> commonLevel, Choices choices) {
         return start(node, logClock, commonLevel, choices, UnaryOperator.identity());
     }
 
     /** The same for the simulator, which replaces the modules that would reach into containers. */
     public static NodeLogic start(
             NodeContext node,
-            Clock logClock,
+            LogClock logClock,
             Supplier<CompletableFuture<Integer>> commonLevel,
             Choices choices,
             UnaryOperator<ServiceModule> replace) {
@@ -91,6 +92,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                 choices.ecs(),
                 new Authorizer(node.replica(), node.clock(), Modules.principals()),
                 Optional.ofNullable(choices.acme()).map(AcmeSettings::domains).orElse(List.of()));
+        ecs.telemetry().reports().onWorkerTime(logClock.node()::workerReports);
         List<ServiceModule> modules =
                 Modules.of(node, ecs, choices).stream().map(replace).toList();
         CommandLog commands = node.commands();
@@ -102,6 +104,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         new DeadlineClock(commands, logClock, leader),
                         new PolicyKeeper(commands, choices.policy()),
                         new LevelKeeper(commands, commonLevel),
+                        new LogTimeKeeper(commands, logClock, leader),
                         modules.stream()
                                 .flatMap(module -> module.controllers().stream())
                                 .toList())

@@ -18,6 +18,7 @@ import io.gantry.control.config.PrometheusConfig;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.OutboundClient;
 import io.gantry.control.kernel.budget.StateBudget;
+import io.gantry.control.kernel.log.NodeClock;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.codec.Release;
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts what is behind a node's API: the log, the live store, storage and the services. */
 final class NodeWiring {
-    final Clock clock = Clock.system();
+    final NodeClock clock;
     final ControlPlaneConfig config;
     final Closer closer;
     final ApiSecurity security;
@@ -80,13 +81,14 @@ final class NodeWiring {
         this.closer = closer;
         RandomGenerator random = new SecureRandom();
 
-        NodeTls tls = NodeTlsLoader.load(config, clock);
+        NodeTls tls = NodeTlsLoader.load(config, Clock.system());
         security = ApiSecurity.start(config.tls(), tls, closer);
         UUID joins = new GroupDiscovery(config, security).group(RaftNode.groupOf(config.dataDirectory()));
         // Closed after the log, so that it has seen all that was applied.
-        events = closer.on(new EventLog(clock));
+        events = closer.on(new EventLog());
 
         raft = closer.on(RaftNode.start(raftConfig(joins), events.witness(), tls));
+        clock = raft.clock().node();
         live = startLiveStore(tls);
         RootKeyPublisher.start(raft, new RootCredentials(config.rootCredentials()));
 
@@ -103,7 +105,7 @@ final class NodeWiring {
         outbound = closer.on(new OutboundClient(
                 config.limits().outbound(), this::ports, () -> raft.state().accounts()));
         peerClient = closer.on(new PeerClient(tls, config.tls().statusToken()));
-        peerCalls = new PeerCalls(raft, this::members, config.node(), peerClient);
+        peerCalls = new PeerCalls(raft, this::members, config.node(), peerClient, clock);
         storage = NodeStorage.open(config, peerCalls, closer);
         keys = closer.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
         context = new NodeContext(

@@ -118,7 +118,8 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
                 node.config.records().eventSpace(),
                 caller -> Callers.realm(node.raft.state(), caller),
                 () -> node.raft.state().accounts(),
-                new EventPeers(node.peerCalls)));
+                new EventPeers(node.peerCalls),
+                node.clock));
         downloads.computeIfPresent(EventPeers.CALL, (_, copies) -> node.peerCalls.restrictDownload(copies));
         downloads.put("snapshot", node.closer.on(new SaveSnapshot(node.raft, node.context.clock())));
         var backups = new BackupScheduler(

@@ -18,6 +18,7 @@ import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.log.LocalLog;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.raft.ReplicatedState;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
@@ -134,9 +135,13 @@ public final class TestNode {
         this(state, machines, EngineSettings.DEFAULT);
     }
 
-    /** The same with engines for queues and tables. */
+    /** The same with engines for queues and tables. With a database, its clock starts at that one's time. */
     public TestNode(State state, MachineProvider machines, EngineSettings engines) {
-        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime(), null);
+        this(state, NodeContext.Storage.inMemory(), null, machines, engines, timeFor(engines), null);
+    }
+
+    private static VirtualTime timeFor(EngineSettings engines) {
+        return engines.queueDatabase() == null ? new VirtualTime() : new VirtualTime(System.currentTimeMillis());
     }
 
     private ServiceModule withProbes(ServiceModule module) {
@@ -171,7 +176,7 @@ public final class TestNode {
                 null,
                 MachineProvider.NONE,
                 engines,
-                new VirtualTime(),
+                timeFor(engines),
                 null,
                 FeatureLevel.MINIMUM,
                 Keyring.inMemory());
@@ -237,7 +242,7 @@ public final class TestNode {
                 machines);
         logic = NodeLogic.start(
                 context,
-                time,
+                new LogClock(time),
                 () -> CompletableFuture.completedFuture(commonLevel.number()),
                 new NodeLogic.Choices(
                         () -> identity,

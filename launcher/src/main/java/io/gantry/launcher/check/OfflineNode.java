@@ -17,6 +17,7 @@ import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.MemberRules;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.MemoryLog;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -93,9 +94,12 @@ final class OfflineNode implements AutoCloseable {
                 List.of(),
                 EngineSettings.DEFAULT,
                 null);
-        catalog = new ApiCatalog(
-                NodeLogic.start(context, clock, () -> CompletableFuture.completedFuture(Release.OWN.level()), choices)
-                        .modules());
+        catalog = new ApiCatalog(NodeLogic.start(
+                        context,
+                        new LogClock(clock),
+                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                        choices)
+                .modules());
         var dispatcher = new Dispatcher(
                 Authentication.none(), Modules.authorization(context, catalog), catalog.apis(), (_, _, _, _) -> {});
         context.calls().bind(dispatcher, Thread::startVirtualThread, (_, _, _, _) -> new CompletableFuture<>());

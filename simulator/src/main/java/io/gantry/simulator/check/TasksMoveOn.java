@@ -2,6 +2,7 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.InvariantViolation.unless;
 
+import io.gantry.control.kernel.state.Command.RewindTime;
 import io.gantry.control.services.ecs.core.state.LastStatus;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -32,7 +33,7 @@ final class TasksMoveOn implements Invariant {
             }
         });
         unless(
-                step.after().nowMillis() >= step.before().nowMillis(),
+                step.after().nowMillis() >= step.before().nowMillis() || step.command() instanceof RewindTime,
                 "the log's time went back by %d ms",
                 step.before().nowMillis() - step.after().nowMillis());
     }

@@ -6,6 +6,7 @@ import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.AppliedIndex;
+import io.gantry.control.kernel.raft.ClockPoll;
 import io.gantry.control.kernel.raft.LogTip;
 import io.gantry.control.kernel.raft.ReadBarrier;
 import io.gantry.control.kernel.raft.ReplicatedState;
@@ -29,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -36,6 +38,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.commons.compress.utils.SeekableInMemoryByteChannel;
 
 /**
@@ -56,6 +59,7 @@ public final class LogNode implements CommandLog, Replica {
     private final LogClock clock;
     private final AppliedIndex applied;
     private final ReadBarrier barrier;
+    private final ClockPoll clocks;
     private final RaftMember raftMember;
     private final Queue<Submitted> queue = new ArrayDeque<>();
     private final List<SimulatedProposer> proposers = new ArrayList<>();
@@ -113,6 +117,12 @@ public final class LogNode implements CommandLog, Replica {
         }
         this.raftMember = new RaftMember(id, group.ids(), new RaftCallbacks(), disk, program, random.split());
         this.barrier = new ReadBarrier(loop, program.host().clock(), new GroupVoters(), applied, TIMEOUT);
+        this.clocks = new ClockPoll(
+                clock.node(),
+                new GroupVoters(),
+                this::ownTimeOf,
+                () -> replicated.state().nowMillis(),
+                loop);
         for (int i = 0; i < PROPOSERS; i++) {
             proposers.add(new SimulatedProposer(this, loop, queue, new UUID(random.nextLong(), random.nextLong())));
         }
@@ -122,6 +132,7 @@ public final class LogNode implements CommandLog, Replica {
     public void start() {
         group.add(this);
         program.onEnd(() -> group.remove(this));
+        clocks.start();
         raftMember.start();
     }
 
@@ -227,7 +238,13 @@ public final class LogNode implements CommandLog, Replica {
     }
 
     private void follow() {
-        Role now = new Role(raftMember.term(), raftMember.leader(), raftMember.ready());
+        Role now = new Role(
+                raftMember.term(),
+                raftMember.leader(),
+                raftMember.ready() && clock.node().isChecked());
+        if (raftMember.ready() && !now.leading()) {
+            loop.after(Duration.ofMillis(100), this::follow);
+        }
         if (now.equals(role)) {
             return;
         }
@@ -252,7 +269,8 @@ public final class LogNode implements CommandLog, Replica {
 
     private void take(Batch batch, byte[] bytes, Consumer<Answer> asker) {
         long now = clock.nowMillis();
-        long index = raftMember.append(batch, LogCodec.entry(now, ByteBuffer.wrap(bytes)));
+        long index =
+                !clock.node().isChecked() ? 0 : raftMember.append(batch, LogCodec.entry(now, ByteBuffer.wrap(bytes)));
         if (index == 0) {
             asker.accept(new Answer(0, null, raftMember.leader()));
         } else {
@@ -325,14 +343,22 @@ public final class LogNode implements CommandLog, Replica {
 
         @Override
         public CompletableFuture<LogTip> tipOf(String node) {
-            var tip = new CompletableFuture<LogTip>();
-            loop.after(TIMEOUT, () -> tip.completeExceptionally(new LogUnavailable("no answer")));
-            group.send(id, node, other -> {
-                LogTip told = other.ownTip();
-                group.send(node, id, _ -> tip.complete(told));
-            });
-            return tip;
+            return ask(node, LogNode::ownTip);
         }
+    }
+
+    private CompletableFuture<OptionalLong> ownTimeOf(String node) {
+        return ask(node, other -> OptionalLong.of(other.clock.node().ownMillis()));
+    }
+
+    private <T> CompletableFuture<T> ask(String node, Function<LogNode, T> question) {
+        var answer = new CompletableFuture<T>();
+        loop.after(TIMEOUT, () -> answer.completeExceptionally(new LogUnavailable("no answer")));
+        group.send(id, node, other -> {
+            T told = question.apply(other);
+            group.send(node, id, _ -> answer.complete(told));
+        });
+        return answer;
     }
 
     private LogTip ownTip() {

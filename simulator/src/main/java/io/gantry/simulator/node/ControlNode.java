@@ -121,14 +121,14 @@ public final class ControlNode {
         program.onEnd(live::close);
         SplittableRandom own = random.split();
         var loops = new NodeContext.Loops(program.loop(), program.loop(), program.loop());
-        var ids = new IdSource(host.clock(), own);
+        var ids = new IdSource(log.clock().node(), own);
         // Its calls stay unbound, so no webhook or operation is called on a user's behalf.
         var context = new NodeContext(
                 id(),
                 log,
                 log,
                 live,
-                host.clock(),
+                log.clock().node(),
                 ids,
                 own,
                 loops,

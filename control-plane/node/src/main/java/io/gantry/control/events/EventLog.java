@@ -19,14 +19,9 @@ import org.jspecify.annotations.Nullable;
  * and until everything else has closed.
  */
 public final class EventLog implements AutoCloseable {
-    private final Clock clock;
     private final Backlog backlog = new Backlog();
     private @Nullable EventStore store;
     private @Nullable Recorder recorder;
-
-    public EventLog(Clock clock) {
-        this.clock = clock;
-    }
 
     /** Is to see what the node applies. */
     public ApplyListener witness() {
@@ -50,7 +45,8 @@ public final class EventLog implements AutoCloseable {
             long bytes,
             Function<Identity, @Nullable InstallationIdentity> realms,
             Supplier<Set<String>> accounts,
-            Neighbours neighbours)
+            Neighbours neighbours,
+            Clock clock)
             throws IOException {
         EventStore opened = EventStore.open(directory, new EventStore.Limits(retention, bytes), clock);
         store = opened;

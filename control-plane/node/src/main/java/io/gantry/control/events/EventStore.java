@@ -149,7 +149,7 @@ final class EventStore implements AutoCloseable {
             complete.force(true);
             complete.close();
         }
-        removeOld(kept);
+        removeOld(kept, frame.head().millis());
         Path file = Segment.file(directory, frame.from());
         var channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
@@ -165,8 +165,10 @@ final class EventStore implements AutoCloseable {
         }
     }
 
-    private void removeOld(List<Segment> kept) throws IOException {
-        long oldest = clock.nowMillis() - limits.retention().toMillis();
+    /** The log's time counts too, because a node that starts has not compared its clock with the others. */
+    private void removeOld(List<Segment> kept, long logMillis) throws IOException {
+        long oldest =
+                Math.min(clock.nowMillis(), logMillis) - limits.retention().toMillis();
         long bytes = kept.stream().mapToLong(Segment::length).sum();
         long most = limits.bytes() - limits.bytes() / PARTS;
         // A file is as old as the beginning of the next one.

@@ -1,5 +1,6 @@
 package io.gantry.control.peer;
 
+import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.admin.Peer;
@@ -16,7 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +36,10 @@ public final class PeerCalls {
     private final Supplier<List<Peer>> members;
     private final String self;
     private final PeerClient client;
+    private final Clock clock;
 
-    public PeerCalls(Replica replica, Supplier<List<Peer>> members, String self, PeerClient client) {
+    public PeerCalls(Replica replica, Supplier<List<Peer>> members, String self, PeerClient client, Clock clock) {
+        this.clock = clock;
         this.replica = replica;
         this.members = members;
         this.self = self;
@@ -82,7 +84,7 @@ public final class PeerCalls {
                         null,
                         identity.region(),
                         "ecs",
-                        Instant.now())
+                        clock.now())
                 .forEach(request::header);
         return client.send(request.build(), response);
     }
@@ -130,7 +132,7 @@ public final class PeerCalls {
 
     /** The operator API has verified the signature already. */
     private void authenticate(Identity caller) {
-        if (RootKeys.find(replica.state(), caller.accessKey(), System.currentTimeMillis()) == null) {
+        if (RootKeys.find(replica.state(), caller.accessKey(), clock.nowMillis()) == null) {
             throw OperatorRefused.denied("Only the root key may make the calls between nodes.");
         }
     }

@@ -3,13 +3,13 @@ package io.gantry.control.status;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.ClockSkew;
-import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.doctor.Findings;
 import io.gantry.control.doctor.Machine;
+import io.gantry.control.kernel.log.NodeClock;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.peer.PeerCalls;
@@ -46,11 +46,11 @@ public final class FindingCalls {
     private final PeerCalls peers;
     private final NodeProbes probes;
     private final WorkerReports workers;
-    private final Clock clock;
+    private final NodeClock clock;
     private @Nullable Collected collected;
 
     public FindingCalls(
-            String self, Replica replica, PeerCalls peers, NodeProbes probes, WorkerReports workers, Clock clock) {
+            String self, Replica replica, PeerCalls peers, NodeProbes probes, WorkerReports workers, NodeClock clock) {
         this.self = self;
         this.replica = replica;
         this.peers = peers;
@@ -110,7 +110,7 @@ public final class FindingCalls {
     }
 
     private NodeAnswer ownAnswer() {
-        return new NodeAnswer(clock.nowMillis(), probes.report(), workers.all());
+        return new NodeAnswer(clock.machine().nowMillis(), probes.report(), workers.all());
     }
 
     private Findings collect() {
@@ -123,9 +123,8 @@ public final class FindingCalls {
         requests.forEach((node, request) -> answers.compute(node, (_, _) -> await(request)));
         var machines = new ArrayList<Machine>();
         var reports = new HashMap<String, Received>();
-        var leads = new HashMap<String, Long>();
-        answers.forEach((node, answer) -> {
-            leads.put(node, -ClockSkew.leadMillis(askedMillis, answer.nowMillis(), clock.nowMillis()));
+        long answeredMillis = clock.nowMillis();
+        answers.forEach((_, answer) -> {
             // A worker that has moved leaves an older report at its previous node.
             for (Received each : answer.workers()) {
                 reports.merge(each.worker(), each, (one, other) -> one.ageMillis() <= other.ageMillis() ? one : other);
@@ -138,7 +137,7 @@ public final class FindingCalls {
                     peer.host(),
                     peer.basePort(),
                     answer == null ? CheckReport.EMPTY : answer.own(),
-                    ClockSkew.amongNodes(peer.id(), leads)));
+                    answer == null ? List.of() : ClockSkew.ofNode(askedMillis, answer.nowMillis(), answeredMillis)));
         }
         addWorkers(reports, machines);
         return new Findings(machines);

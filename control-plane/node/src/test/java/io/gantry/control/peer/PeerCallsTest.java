@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.time.Clock;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.Peer;
@@ -59,7 +60,7 @@ class PeerCallsTest {
     }
 
     private PeerCalls node(String id) {
-        return new PeerCalls(log, List::of, id, client);
+        return new PeerCalls(log, List::of, id, client, Clock.system());
     }
 
     private String answerOf(String node, JsonNode request) {

@@ -8,6 +8,8 @@ import io.gantry.control.aws.content.ContentLimits;
 import io.gantry.control.aws.content.ContentLog;
 import io.gantry.control.aws.content.ContentShares;
 import io.gantry.control.aws.content.ContentStore;
+import io.gantry.control.aws.core.BlobIds;
+import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.blob.BlobStore;
@@ -69,6 +71,11 @@ public record NodeContext(
                 new NodeMetrics());
     }
 
+    /** The id of a new blob. Apply compares its time with the log's, so that counts if it is ahead. */
+    public String newBlobId(BlobIds kind) {
+        return kind.id(Math.max(clock.nowMillis(), replica.state().nowMillis()), random.nextLong());
+    }
+
     /** Streams content of any size to and from the object store; see {@link ContentShares}. */
     public ContentStore contents(String owner, String caller) {
         return contents(new ContentShares(replica.state().accounts(), owner, caller));
@@ -87,7 +94,7 @@ public record NodeContext(
                 new ContentLog(commands, replica, waiting, keyring),
                 storage.executor(),
                 clock,
-                random);
+                () -> newBlobId(Content.IDS));
     }
 
     /**

@@ -16,9 +16,9 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.Extent;
+import io.gantry.control.services.logs.core.LogBlobs;
 import io.gantry.control.services.logs.core.LogCommands;
 import io.gantry.control.services.logs.core.LogsState;
-import io.gantry.control.services.logs.store.BatchWriter;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -96,7 +96,7 @@ class LogGrowthTest {
     }
 
     private Command append(String stream, int bytes) {
-        var extent = new Extent(BatchWriter.newBlobId(node.context), 0, bytes, bytes);
+        var extent = new Extent(node.context.newBlobId(LogBlobs.IDS), 0, bytes, bytes);
         return new LogCommands.AppendEvents("g", stream, LogCommands.NO_OFFSET, 1, 1, 1, extent, QUOTA);
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of two releases on one real PostgreSQL. */
 final class SchemaMigrationsTest extends QueueFixture {
-    private static final String LATEST = "3";
+    private static final String LATEST = "4";
     private static final String QUEUE = "'" + UUID.randomUUID() + "'";
 
     /** What release 0.4.0 runs in an empty database. */

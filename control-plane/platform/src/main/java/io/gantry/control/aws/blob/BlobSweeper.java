@@ -4,11 +4,14 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.aws.core.ContentState;
 import io.gantry.control.kernel.blob.BlobStore;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,6 +34,9 @@ public final class BlobSweeper {
     /** A blob is deleted in the second sweep that finds it unused, so running reads can finish. */
     private Set<String> unusedBefore = Set.of();
 
+    /** The read barrier after that sweep. An older state might precede a step back of the log's time. */
+    private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+
     public BlobSweeper(NodeContext node, BlobIds ids, Function<State, Stream<String>> used) {
         this.ids = ids;
         this.used = used;
@@ -45,6 +51,7 @@ public final class BlobSweeper {
 
     /** The same, but deletes nothing in some states. */
     public void sweep(Predicate<State> keepsAll) throws IOException {
+        boolean caughtUp = barrier.state() == Future.State.SUCCESS;
         State state = node.replica().state();
         Set<String> missing = used.apply(state).collect(Collectors.toCollection(HashSet::new));
         boolean referencesKnown = addBackupReferences(state, missing);
@@ -54,7 +61,13 @@ public final class BlobSweeper {
                 unused.add(id);
             }
         }
-        boolean mayDelete = referencesKnown && !unused.isEmpty() && !keepsAll.test(state) && !guard.isPaused(state);
+        // Once the log's time is set back, blobs that seem old now can be committed again.
+        boolean logIsAhead = state.nowMillis() - node.clock().nowMillis() > LogClock.MAX_LEAD.toMillis();
+        boolean mayDelete =
+                referencesKnown && !logIsAhead && !unused.isEmpty() && !keepsAll.test(state) && !guard.isPaused(state);
+        if (!caughtUp) {
+            unusedBefore = Set.of();
+        }
         delete(mayDelete ? unused : Set.of(), state);
         repair(missing);
     }
@@ -74,7 +87,7 @@ public final class BlobSweeper {
     private void delete(Set<String> unused, State state) throws IOException {
         boolean logTimeIsBehind = false;
         for (String id : unused) {
-            // The time of this state decides, however stale it is: later states have later times.
+            // The time of this state decides: later states have later times.
             if (ContentState.canCommit(state, ids, id, state.nowMillis())) {
                 logTimeIsBehind |=
                         !ContentState.canCommit(state, ids, id, node.clock().nowMillis());
@@ -83,6 +96,9 @@ public final class BlobSweeper {
             }
         }
         unusedBefore = unused;
+        if (!unused.isEmpty()) {
+            barrier = node.replica().catchUp();
+        }
         if (logTimeIsBehind) {
             var _ = node.commands().submit(new Command.Tick());
         }

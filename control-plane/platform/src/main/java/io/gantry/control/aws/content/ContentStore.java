@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public record ContentStore(
         ContentLog log,
         Executor executor,
         Clock clock,
-        RandomGenerator random) {
+        Supplier<String> ids) {
     private static final long RENEW_MILLIS = Duration.ofSeconds(30).toMillis();
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -51,7 +51,7 @@ public record ContentStore(
 
     /** The same for a write that is needed to free space: all content may exceed the quota by this much. */
     public Content write(InputStream source, long overQuotaBytes) throws IOException {
-        return write(new Upload(Content.IDS.id(clock.nowMillis(), random.nextLong())), source, overQuotaBytes);
+        return write(new Upload(ids.get()), source, overQuotaBytes);
     }
 
     private static Content write(Upload upload, InputStream source, long overQuotaBytes) throws IOException {

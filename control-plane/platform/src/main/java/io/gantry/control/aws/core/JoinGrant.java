@@ -4,6 +4,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
@@ -14,7 +15,8 @@ import io.gantry.control.kernel.state.Tx;
  * @param hash of the token's secret
  * @param node whether it joins nodes; otherwise it joins workers to the cluster in the region
  */
-public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
+public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis)
+        implements Rewind.Row<JoinGrant> {
     public static final Table<String, JoinGrant> TABLE =
             Table.of("joinGrants", JoinGrant.class, JoinGrant::hash, Table.Scope.INSTALLATION);
 
@@ -40,6 +42,11 @@ public record JoinGrant(String hash, boolean node, AccountRegion region, String 
 
     public boolean expiredAt(long nowMillis) {
         return nowMillis >= expiresAtMillis;
+    }
+
+    @Override
+    public JoinGrant rewound(Rewind rewind) {
+        return new JoinGrant(hash, node, region, cluster, rewind.shift(expiresAtMillis));
     }
 
     private static Reply create(Tx tx, Create create) {

@@ -65,6 +65,7 @@ public final class ControllerRunner implements Replica.Listener {
     private final Founding founding;
     private final PolicyKeeper policy;
     private final LevelKeeper level;
+    private final LogTimeKeeper time;
     private final ControllerSet home;
     private final Map<AccountRegion, ControllerSet> elsewhere = new ConcurrentHashMap<>();
     private final Map<String, Timer> periodic = new HashMap<>();
@@ -81,12 +82,14 @@ public final class ControllerRunner implements Replica.Listener {
             DeadlineClock deadlines,
             PolicyKeeper policy,
             LevelKeeper level,
+            LogTimeKeeper time,
             List<Controller> controllers) {
         this.replica = replica;
         this.timers = timers;
         this.founding = founding;
         this.policy = policy;
         this.level = level;
+        this.time = time;
         this.home = new ControllerSet(deadlines, List.copyOf(controllers));
     }
 
@@ -110,6 +113,7 @@ public final class ControllerRunner implements Replica.Listener {
             elsewhere.values().forEach(ControllerSet::stop);
             elsewhere.clear();
             periodic.values().forEach(Timer::cancel);
+            time.stop();
         }
         if (begins) {
             leading = true;
@@ -121,6 +125,7 @@ public final class ControllerRunner implements Replica.Listener {
             awaitsLevel = false;
             home.start();
             repeat("tick", Duration.ZERO, TICK, this::tick);
+            repeat("time", Duration.ZERO, LogTimeKeeper.PERIOD, time::check);
             repeat("founding", Duration.ZERO, FOUNDING, founding::foundIfNew);
             repeat("policy", Duration.ZERO, POLICY, policy::proposeIfOther);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param bindHost address to listen on; {@code 0.0.0.0} for all. Unless TLS is required, anyone who reaches it can
  *     write to the log.
  * @param dataDirectory where log and snapshots are, of this node alone
- * @param clock of this machine; a leader stamps entries with it
+ * @param clock of this machine
  * @param joins the group that a new node waits to be added to, instead of founding one
  * @param release what this node's program is
  */

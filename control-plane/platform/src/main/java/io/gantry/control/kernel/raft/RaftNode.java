@@ -1,8 +1,8 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.disk.DiskWatch;
@@ -68,6 +68,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     private final LeadershipTransfer handover;
     private final Membership membership;
     private final LevelPoll levels;
+    private final ClockPoll clocks;
     private final RoleWatch roles;
     private final DiskWatch disk;
     private final Bootstrap founding;
@@ -85,12 +86,15 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         this.carriers = new BatchProposers(group, config.limits(), parts.tls, config.clock());
         PeerLink questions = link();
         this.levels = new LevelPoll(group, questions, config.release());
+        var voters = new RatisVoters(group, questions, machine::tip);
+        this.clocks = new ClockPoll(
+                clock().node(),
+                voters,
+                new ClockQuestion(group, questions)::ask,
+                () -> machine.state().nowMillis(),
+                parts.loop);
         this.barrier = new ReadBarrier(
-                parts.loop,
-                config.clock(),
-                new RatisVoters(group, questions, machine::tip),
-                applied,
-                config.timing().submit());
+                parts.loop, config.clock(), voters, applied, config.timing().submit());
         var rollCall = new PeerStatusPoll(group, link(), machine::standing);
         this.removal = new Removal(group, parts.files, rollCall, config.clock(), parts.loop);
         this.handover = new LeadershipTransfer(group, rollCall, machine::takeCommands, config.clock());
@@ -99,7 +103,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         this.failover = new FastFailover(group, liveness, parts.contact, parts.deserted, config.clock(), timeout);
         this.quorum = new QuorumCheck(group, liveness, this::appenders, parts.contact, parts.loop, timeout);
         this.membership = new Membership(group, rollCall, handover);
-        this.roles = new RoleWatch(group, removal, config.clock(), parts.loop, parts.failure);
+        this.roles = new RoleWatch(group, removal, clock().node(), parts.loop, parts.failure);
         this.founding =
                 new Bootstrap(group, questions, parts.founders, parts.gate, config.clock(), parts.loop, parts::failed);
         this.disk = new DiskWatch(
@@ -178,6 +182,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         var _ = parts.failure.thenAccept(this::fail);
         parts.listen(this::onLeader);
         carriers.start(config.id());
+        clocks.start();
         roles.start();
         disk.start();
         failover.start();
@@ -261,8 +266,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         return parts.failure.copy();
     }
 
-    /** What time it is in the log. */
-    public Clock clock() {
+    /** The time of the log, and that of this node. */
+    public LogClock clock() {
         return machine.clock();
     }
 

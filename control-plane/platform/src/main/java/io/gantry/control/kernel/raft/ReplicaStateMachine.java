@@ -211,6 +211,9 @@ public final class ReplicaStateMachine extends BaseStateMachine {
         if (!takesCommands) {
             return refused(request, new LogUnavailable("leadership is being handed over"));
         }
+        if (!logClock.node().isChecked()) {
+            return refused(request, new LogUnavailable("the leader has not compared its clock with the others yet"));
+        }
         var batch = request.getMessage().getContent().asReadOnlyByteBuffer();
         try {
             long now = logClock.nowMillis();
@@ -333,6 +336,9 @@ public final class ReplicaStateMachine extends BaseStateMachine {
         }
         if (question.getContent().equals(Founder.QUESTION.getContent())) {
             return founder();
+        }
+        if (ClockQuestion.isAsked(question)) {
+            return ClockQuestion.answer(logClock.node().ownMillis());
         }
         return LevelPoll.isAsked(question) ? LevelPoll.answer(release) : tip().toMessage();
     }

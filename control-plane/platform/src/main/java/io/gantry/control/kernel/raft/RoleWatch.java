@@ -1,7 +1,7 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.log.NodeClock;
 import io.gantry.control.kernel.log.Replica.Role;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ final class RoleWatch {
 
     private final Group group;
     private final Removal removal;
-    private final Clock clock;
+    private final NodeClock clock;
     private final Timers loop;
     private final CompletableFuture<Throwable> failure;
     private final List<Consumer<Role>> roleListeners = new CopyOnWriteArrayList<>();
@@ -38,7 +38,7 @@ final class RoleWatch {
      *
      * @param failure completed if Ratis has closed although this node is still a member
      */
-    RoleWatch(Group group, Removal removal, Clock clock, Timers loop, CompletableFuture<Throwable> failure) {
+    RoleWatch(Group group, Removal removal, NodeClock clock, Timers loop, CompletableFuture<Throwable> failure) {
         this.group = group;
         this.removal = removal;
         this.clock = clock;
@@ -103,7 +103,7 @@ final class RoleWatch {
         var now = new Role(
                 info.getCurrentTerm(),
                 leader == null ? "" : leader.toString(),
-                !closed && info.isLeader() && info.isLeaderReady());
+                !closed && info.isLeader() && info.isLeaderReady() && clock.isChecked());
         if (!now.equals(role)) {
             role = now;
             roleListeners.forEach(listener -> listener.accept(now));

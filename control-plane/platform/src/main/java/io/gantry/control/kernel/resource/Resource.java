@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.resource;
 
+import io.gantry.control.kernel.state.View;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,11 @@ public record Resource<M>(
     /** Sets the time of automatic deletion; 0 cancels it. */
     public Resource<M> expiringAt(long millis) {
         return new Resource<>(id, version, createdAtMillis, millis, model, tags, references);
+    }
+
+    /** Whether it was created while the log's time was ahead, so that its date is still in the future. */
+    public boolean isPostdated(View view) {
+        return createdAtMillis > view.nowMillis();
     }
 
     Resource<M> stored(long newVersion, long createdAt) {

@@ -24,6 +24,9 @@ public interface Command {
     /** Runs the deadlines that are due. */
     record Tick() implements Command {}
 
+    /** Sets the log's time back to that of its entry; see {@link Rewind}. It has no effect inside another command. */
+    record RewindTime() implements Command {}
+
     /** Raises the feature level; never lowers it. */
     record RaiseLevel(int level) implements Command {}
 

@@ -18,6 +18,7 @@ final class KernelState {
                 .reply("rejected", Reply.Rejected.class)
                 .command("found", FeatureLevel.V1, Command.FoundRealm.class, KernelState::found)
                 .command("tick", FeatureLevel.V1, Command.Tick.class, (tx, _) -> runDeadlines(tx))
+                .command("rewindTime", FeatureLevel.V5, Command.RewindTime.class, (tx, _) -> Rewind.apply(tx))
                 .command("level", FeatureLevel.V1, Command.RaiseLevel.class, KernelState::raiseLevel)
                 .command("policy", FeatureLevel.V1, Command.SetPolicy.class, KernelState::setPolicy)
                 .command("within", FeatureLevel.V1, Command.Within.class, KernelState::within)

@@ -17,7 +17,12 @@ public final class RootKeys {
     public record Rotate(String replacedId, AccessKey key, long graceMillis) implements Command {}
 
     /** An earlier root key. The times of retirement are distinct. */
-    public record Retired(long retiredAtMillis, long validUntilMillis, AccessKey key) {}
+    public record Retired(long retiredAtMillis, long validUntilMillis, AccessKey key) implements Rewind.Row<Retired> {
+        @Override
+        public Retired rewound(Rewind rewind) {
+            return new Retired(rewind.shift(retiredAtMillis), rewind.shift(validUntilMillis), key);
+        }
+    }
 
     private static final Table<Long, Retired> RETIRED =
             Table.of("rootKeys.retired", Retired.class, Retired::retiredAtMillis, Table.Scope.INSTALLATION);

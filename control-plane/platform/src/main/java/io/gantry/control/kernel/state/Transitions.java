@@ -17,11 +17,12 @@ public final class Transitions {
     /**
      * Applies a command. The function is pure, so all nodes compute the same state.
      *
-     * @param proposedAtMillis the clock of the leader that appended the entry; a clock that is behind cannot move the
-     *     log's time backwards
+     * @param proposedAtMillis the clock of the leader that appended the entry; only {@link Command.RewindTime} moves
+     *     the log's time backwards
      */
     public static Outcome apply(State before, Command command, long proposedAtMillis) {
-        long nowMillis = Math.max(before.nowMillis(), proposedAtMillis);
+        boolean rewinds = command instanceof Command.RewindTime && !before.restored();
+        long nowMillis = rewinds ? proposedAtMillis : Math.max(before.nowMillis(), proposedAtMillis);
         Tx tx = begin(before, nowMillis);
         Reply reply = tx.apply(command);
         if (!(reply instanceof Reply.Rejection)) {

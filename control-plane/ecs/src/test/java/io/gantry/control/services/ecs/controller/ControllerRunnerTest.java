@@ -12,7 +12,9 @@ import io.gantry.control.kernel.leader.ControllerRunner;
 import io.gantry.control.kernel.leader.DeadlineClock;
 import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
+import io.gantry.control.kernel.leader.LogTimeKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.Replica.Role;
 import io.gantry.control.kernel.log.VirtualLog;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -65,6 +67,7 @@ class ControllerRunnerTest {
                 new DeadlineClock(log, cluster.time, cluster.time),
                 new PolicyKeeper(log, policy),
                 new LevelKeeper(log, () -> CompletableFuture.completedFuture(common)),
+                new LogTimeKeeper(log, new LogClock(cluster.time), cluster.time),
                 List.of(new EcsControllers(
                         new ServiceLoop(log, log, cluster.time, cluster.ids, cluster.random),
                         new SessionMonitor(log, log, cluster.live, cluster.time, cluster.time),

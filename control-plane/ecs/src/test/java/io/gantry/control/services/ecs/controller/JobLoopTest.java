@@ -10,7 +10,9 @@ import io.gantry.control.kernel.leader.ControllerRunner;
 import io.gantry.control.kernel.leader.DeadlineClock;
 import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
+import io.gantry.control.kernel.leader.LogTimeKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
+import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.Replica.Role;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -48,6 +50,7 @@ class JobLoopTest {
                         new PolicyKeeper(cluster.log, Policy.DEFAULT),
                         new LevelKeeper(
                                 cluster.log, () -> CompletableFuture.completedFuture(FeatureLevel.LATEST.number())),
+                        new LogTimeKeeper(cluster.log, new LogClock(cluster.time), cluster.time),
                         List.of(new EcsControllers(
                                 new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random),
                                 new SessionMonitor(cluster.log, cluster.log, cluster.live, cluster.time, cluster.time),

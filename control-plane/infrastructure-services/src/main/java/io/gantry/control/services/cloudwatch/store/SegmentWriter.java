@@ -58,8 +58,7 @@ final class SegmentWriter {
         int indexPosition = bytes.size();
         // Merges are limited by stored size. Uncompressed, that also limits an index on the heap.
         bytes.writeBytes(index.encode(Deflater.NO_COMPRESSION));
-        String blob =
-                MetricSegments.BLOBS.id(node.clock().nowMillis(), node.random().nextLong());
+        String blob = node.newBlobId(MetricSegments.BLOBS);
         node.storage().blobs().put(blob, bytes.toByteArray());
         return new MetricSegment(blob, bytes.size(), indexPosition, firstMillis, lastMillis, storedAtMillis, rolledUp);
     }

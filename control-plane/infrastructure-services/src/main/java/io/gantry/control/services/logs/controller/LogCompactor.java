@@ -7,12 +7,12 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.core.CompactionPlanner;
+import io.gantry.control.services.logs.core.LogBlobs;
 import io.gantry.control.services.logs.core.LogCommands;
 import io.gantry.control.services.logs.core.LogSegment;
 import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.logs.core.Retention;
-import io.gantry.control.services.logs.store.BatchWriter;
 import io.gantry.control.services.logs.store.LogEvent;
 import io.gantry.control.services.logs.store.SegmentCodec;
 import java.io.IOException;
@@ -78,7 +78,7 @@ record LogCompactor(NodeContext node, CommandLog commands, State state) {
         List<LogEvent> events = parts.reversed().stream().flatMap(List::stream).toList();
         var times = events.stream().mapToLong(LogEvent::timestampMillis).summaryStatistics();
         SegmentCodec.Encoded encoded = SegmentCodec.encode(events);
-        String blob = BatchWriter.newBlobId(node);
+        String blob = node.newBlobId(LogBlobs.IDS);
         node.storage().blobs().put(blob, encoded.bytes());
         commit(new LogCommands.CompactSegments(
                 stream.id(),

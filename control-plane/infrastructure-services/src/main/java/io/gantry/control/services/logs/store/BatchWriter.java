@@ -35,13 +35,6 @@ public final class BatchWriter {
         this.node = node;
     }
 
-    /** A new blob id. The log's time counts if this node's clock is behind it. */
-    public static String newBlobId(NodeContext node) {
-        return LogBlobs.IDS.id(
-                Math.max(node.clock().nowMillis(), node.replica().state().nowMillis()),
-                node.random().nextLong());
-    }
-
     /** Blocks until the events are durable. */
     public Extent write(String account, SegmentCodec.Encoded events) throws IOException {
         if (!waiting.tryAcquire(node.replica().state().accounts(), account)) {
@@ -86,7 +79,7 @@ public final class BatchWriter {
     }
 
     private void writeBlob() {
-        String id = newBlobId(node);
+        String id = node.newBlobId(LogBlobs.IDS);
         var blob = new ByteArrayOutputStream();
         List<Pending> batch = new ArrayList<>();
         List<Extent> extents = new ArrayList<>();

@@ -4,6 +4,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
@@ -27,10 +28,16 @@ public final class Deliveries {
     public record EndAttempt(String key, long retryAtMillis) implements Command {}
 
     /** A message for one subscription, after {@code failures} attempts. */
-    public record Delivery(String subscription, Message message, long dueAtMillis, int failures) {
+    public record Delivery(String subscription, Message message, long dueAtMillis, int failures)
+            implements Rewind.Row<Delivery> {
         /** Sorts by subscription, then by time. */
         public String key() {
             return "%s %019d %s".formatted(subscription, dueAtMillis, message.id());
+        }
+
+        @Override
+        public Delivery rewound(Rewind rewind) {
+            return new Delivery(subscription, message, rewind.shift(dueAtMillis), failures);
         }
     }
 

@@ -33,7 +33,8 @@ final class AutomaticEfsBackups {
         Instant occurrence = now.minus(TIME_OF_DAY).truncatedTo(ChronoUnit.DAYS).plus(TIME_OF_DAY);
         List<BackupJobRow> jobs = EfsState.FILE_SYSTEMS
                 .list(scope.state(), "")
-                .filter(row -> row.model().automaticBackups() && row.createdAtMillis() < occurrence.toEpochMilli())
+                .filter(row -> row.model().automaticBackups()
+                        && (row.createdAtMillis() < occurrence.toEpochMilli() || row.isPostdated(scope.state())))
                 .map(row -> job(scope.region(), row.model().description().fileSystemArn(), occurrence, now))
                 .filter(row -> BACKUP_JOBS.find(scope.state(), row.job().backupJobId()) == null)
                 .toList();

@@ -54,7 +54,7 @@ final class CacheLifecycle {
         var commands = new ArrayList<>(CacheState.SNAPSHOT_RULES.prune(state, daily, days, nowMillis));
         if (days > 0
                 && CacheState.hasData(server)
-                && CacheState.SNAPSHOT_RULES.isDue(daily, cache.snapshotWindow(), nowMillis)) {
+                && CacheState.SNAPSHOT_RULES.isDue(state, daily, cache.snapshotWindow(), nowMillis)) {
             String name = "automatic." + CacheState.primaryName(state, row) + '-'
                     + TIME.format(Instant.ofEpochMilli(nowMillis));
             var snapshot = CacheSnapshot.row(state, row, true, name, nowMillis);

@@ -68,9 +68,9 @@ public record ServerSnapshots<M>(ResourceType<M> type, Function<M, String> ebsId
     }
 
     /** Whether a server has had no daily snapshot since its window last began. */
-    public boolean isDue(List<Resource<M>> daily, String window, long nowMillis) {
+    public boolean isDue(View view, List<Resource<M>> daily, String window, long nowMillis) {
         long offsetMillis = LocalTime.parse(window.substring(0, 5)).toSecondOfDay() * 1_000L;
         long startMillis = nowMillis - Math.floorMod(nowMillis - offsetMillis, DAY_MILLIS);
-        return daily.stream().allMatch(row -> row.createdAtMillis() < startMillis);
+        return daily.stream().allMatch(row -> row.createdAtMillis() < startMillis || row.isPostdated(view));
     }
 }

@@ -101,7 +101,9 @@ public final class EventLoop implements RegionLoop.Step {
         StoredEvent event = row.model();
         var name = FunctionName.parse(event.invokedArn());
         FunctionRevision revision = LambdaState.resolve(scope.state(), name, 1);
-        if (function == null || revision == null || function.createdAtMillis() > row.createdAtMillis()) {
+        if (function == null
+                || revision == null
+                || (function.createdAtMillis() > row.createdAtMillis() && !function.isPostdated(scope.state()))) {
             return EVENTS.deletion(row.id());
         }
         var config = ModelCopy.into(

@@ -109,7 +109,7 @@ public final class Backups {
         boolean due = areTaken(server, source.model())
                 && !server.primary().isLost(nowMillis)
                 && !awaitsArchive
-                && SNAPSHOTS.isDue(current, settings.preferredBackupWindow(), nowMillis);
+                && SNAPSHOTS.isDue(state, current, settings.preferredBackupWindow(), nowMillis);
         String name = dailyPrefix(source) + TIME.format(Instant.ofEpochMilli(nowMillis));
         if (due && RdsState.SNAPSHOTS.find(state, id(source.model(), name)) == null) {
             var row = row(source, DbSnapshot.AUTOMATED, name, nowMillis);

@@ -115,7 +115,7 @@ public final class Database {
         return String.valueOf((failure.getCause() instanceof IOException below ? below : failure).getMessage());
     }
 
-    private static <T> List<T> run(
+    private <T> List<T> run(
             ConnectionPool pool, Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
         boolean broken = true;
@@ -131,12 +131,15 @@ public final class Database {
         }
     }
 
-    static <T> List<T> execute(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
+    /** The function {@code now_ms} bounds the server's clock by the time that this sets for the transaction. */
+    <T> List<T> execute(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement =
+                connection.prepareStatement("SELECT set_config('gantry.now_ms', ?, true); " + sql)) {
+            statement.setString(1, Long.toString(node.clock().nowMillis()));
             for (int i = 0; i < arguments.length; i++) {
                 statement.setObject(
-                        i + 1,
+                        i + 2,
                         arguments[i] instanceof ArrayOf(String type, List<?> elements)
                                 ? connection.createArrayOf(
                                         type,
@@ -144,7 +147,9 @@ public final class Database {
                                 : arguments[i]);
             }
             var all = new ArrayList<T>();
-            try (ResultSet rows = statement.executeQuery()) {
+            statement.execute();
+            statement.getMoreResults();
+            try (ResultSet rows = statement.getResultSet()) {
                 while (rows.next()) {
                     all.add(reader.read(rows));
                 }

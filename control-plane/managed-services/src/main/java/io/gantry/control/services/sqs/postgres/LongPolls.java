@@ -191,7 +191,7 @@ public final class LongPolls {
         List<Resource<QueueRow>> queues = waitingQueues().stream()
                 .flatMap(name -> Stream.ofNullable(SqsState.QUEUES.find(state, name)))
                 .toList();
-        Database.execute(
+        database.execute(
                         connection,
                         "SELECT n FROM unnest(?) WITH ORDINALITY each (q, n) WHERE has_visible(q)",
                         row -> queues.get(row.getInt(1) - 1).id(),

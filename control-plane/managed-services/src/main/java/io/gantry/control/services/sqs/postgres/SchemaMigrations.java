@@ -16,7 +16,8 @@ import java.util.Objects;
  */
 final class SchemaMigrations {
     /** The script at index N turns version N into version N + 1, and records that. */
-    private static final List<String> SCRIPTS = List.of("schema.sql", "migration-2.sql", "migration-3.sql");
+    private static final List<String> SCRIPTS =
+            List.of("schema.sql", "migration-2.sql", "migration-3.sql", "migration-4.sql");
 
     /** A script that waits for a table blocks the calls behind it, so it gives up early and is tried again. */
     private static final String BEGIN =

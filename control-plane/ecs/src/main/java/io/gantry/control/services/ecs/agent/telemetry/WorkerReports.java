@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +37,16 @@ public final class WorkerReports {
     private final Clock clock;
     private final Map<WorkerId, Stored> reports = new ConcurrentHashMap<>();
     private volatile @Nullable Plans plans;
+    private volatile LongConsumer workerTimes = _ -> {};
 
     WorkerReports(Supplier<State> state, Clock clock) {
         this.state = state;
         this.clock = clock;
+    }
+
+    /** Calls {@code listener} with the time of a worker's clock whenever one reports. */
+    public void onWorkerTime(LongConsumer listener) {
+        workerTimes = listener;
     }
 
     /** Stores a report, without what it says about probes that are not its worker's. */
@@ -60,6 +67,7 @@ public final class WorkerReports {
                         .filter(report.addresses()::contains)
                         .toList());
         reports.put(worker, new Stored(accepted, clock.nanoTime()));
+        workerTimes.accept(message.sentMillis());
         return new GantryProbePlanMessage(message.sentMillis(), clock.nowMillis(), plan);
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.Collections;
 import java.util.Map;
@@ -185,6 +186,10 @@ public record Deployment(
 
     public Deployment resumed() {
         return failing(new Failures(failures.inARow(), 0, failures.counted()));
+    }
+
+    Deployment rewound(Rewind rewind) {
+        return failing(new Failures(failures.inARow(), rewind.shift(failures.notBeforeMillis()), failures.counted()));
     }
 
     /** Starts no task before then, and counts no failure. */

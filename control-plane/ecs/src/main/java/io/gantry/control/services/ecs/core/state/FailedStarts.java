@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Rewind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ public record FailedStarts(
     /** For plans only: the worker has been given its trial task. */
     FailedStarts duringTrial() {
         return overLimit() ? new FailedStarts(count, lastError, exclusions, excludedAtMillis, Long.MAX_VALUE) : this;
+    }
+
+    FailedStarts rewound(Rewind rewind) {
+        return new FailedStarts(
+                count, lastError, exclusions, rewind.shift(excludedAtMillis), rewind.shift(excludedUntilMillis));
     }
 
     public boolean excludedAt(long millis) {

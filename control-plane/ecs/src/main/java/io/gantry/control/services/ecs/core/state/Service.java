@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
  * @param version bumped by every change of the goal and by every accepted plan, so that of two plans made from one
  *     state only one lands
  */
-public record Service(
-        ServiceKey key, Goal goal, Progress progress, List<Tag> tags, long createdAtMillis, long version) {
+public record Service(ServiceKey key, Goal goal, Progress progress, List<Tag> tags, long createdAtMillis, long version)
+        implements Rewind.Row<Service> {
 
     /**
      * The desired state of the service.
@@ -280,6 +281,12 @@ public record Service(
 
     public Service withDeployments(List<Deployment> changed) {
         return progressing(new Progress(changed, events(), steady(), course()));
+    }
+
+    @Override
+    public Service rewound(Rewind rewind) {
+        return withDeployments(
+                deployments().stream().map(each -> each.rewound(rewind)).toList());
     }
 
     /** Puts a new deployment before the others. */

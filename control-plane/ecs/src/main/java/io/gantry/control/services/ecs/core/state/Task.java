@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.common.model.ImageFallback;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Rewind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +20,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  *
  * @param version counts changes, as ECS shows it
  */
-public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress progress, long version) {
+public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress progress, long version)
+        implements Rewind.Row<Task> {
 
     public Task {
         tags = List.copyOf(tags);
@@ -317,6 +319,12 @@ public record Task(TaskId id, TaskOrigin origin, List<Tag> tags, TaskProgress pr
 
     Task withReached(LastStatus status) {
         return with(progress.withReached(status));
+    }
+
+    @Override
+    public Task rewound(Rewind rewind) {
+        return observed(last(), containers(), times().rewound(rewind))
+                .protectedUntil(rewind.shift(protectedUntilMillis()));
     }
 
     private Task with(TaskProgress next) {

@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Rewind;
+
 /** The lifecycle timestamps of a task, in milliseconds since the epoch; 0 for not yet. */
 public record TaskTimes(
         long createdAt,
@@ -28,6 +30,19 @@ public record TaskTimes(
     /** It counts as stopped, but nobody has seen when its containers did. */
     public TaskTimes givenUp(long nowMillis) {
         return ended(executionStoppedAt, nowMillis);
+    }
+
+    /** The creation keeps its time, which selects the key of the task's credentials. */
+    TaskTimes rewound(Rewind rewind) {
+        return new TaskTimes(
+                createdAt,
+                connectivityAt,
+                rewind.shift(pullStartedAt),
+                rewind.shift(pullStoppedAt),
+                rewind.shift(startedAt),
+                rewind.shift(stoppingAt),
+                rewind.shift(executionStoppedAt),
+                rewind.shift(stoppedAt));
     }
 
     private TaskTimes ended(long executed, long nowMillis) {

@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Rewind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,8 @@ public record Worker(
         List<Claim> claims,
         @Nullable Drain drain,
         @Nullable Impairment impairment,
-        @Nullable FailedStarts failedStarts) {
+        @Nullable FailedStarts failedStarts)
+        implements Rewind.Row<Worker> {
 
     /** The attribute with the EC2 instance id, if it has one. */
     public static final String INSTANCE_ID_ATTRIBUTE = "gantry.ec2-instance-id";
@@ -192,6 +194,23 @@ public record Worker(
 
     public Worker with(@Nullable FailedStarts next) {
         return with(impairment, next);
+    }
+
+    @Override
+    public Worker rewound(Rewind rewind) {
+        return new Worker(
+                id,
+                cluster,
+                status,
+                registration,
+                load,
+                link.rewound(rewind),
+                version,
+                rewind.shift(interruptAtMillis),
+                claims,
+                drain,
+                impairment,
+                failedStarts == null ? null : failedStarts.rewound(rewind));
     }
 
     private Worker with(@Nullable Impairment nextImpairment, @Nullable FailedStarts nextStarts) {

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,17 @@ public record WorkerLink(
 
     WorkerLink ended(long nowMillis, long silent) {
         return node == null ? this : new WorkerLink(session, null, agent, connectedAtMillis, nowMillis, silent, 0);
+    }
+
+    WorkerLink rewound(Rewind rewind) {
+        return new WorkerLink(
+                session,
+                node,
+                agent,
+                rewind.shift(connectedAtMillis),
+                rewind.shift(disconnectedAtMillis),
+                silentMillis,
+                rewind.shift(lostAtMillis));
     }
 
     WorkerLink lost(long nowMillis) {

@@ -1,0 +1,102 @@
+package io.gantry.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.aws.blob.ContentSweeper;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
+import io.gantry.control.kernel.state.RootKeys;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.services.elasticache.core.CacheSnapshot;
+import io.gantry.control.services.elasticache.core.CacheState;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** An installation whose log is years ahead of its nodes' clocks. */
+class LogAheadTest {
+    private static final Duration LEAD = Duration.ofDays(1_000);
+
+    private final TestNode node = ahead();
+
+    private static TestNode ahead() {
+        State state = new TestNode().log.state();
+        return new TestNode(Transitions.apply(state, new Command.Tick(), state.nowMillis() + LEAD.toMillis())
+                .state());
+    }
+
+    private void sweep() throws IOException {
+        var sweeper = new ContentSweeper(node.context, node.logic.modules());
+        for (int i = 0; i < 3; i++) {
+            sweeper.sweep();
+        }
+    }
+
+    @Test
+    void uploadsWorkBeforeAndAfterTheTimeIsSetBack() throws IOException {
+        S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
+        s3.createBucket(r -> r.bucket("files"));
+        s3.putObject(r -> r.bucket("files").key("before"), RequestBody.fromString("one"));
+        node.submit(new Command.RewindTime());
+        s3.putObject(r -> r.bucket("files").key("after"), RequestBody.fromString("two"));
+        assertThat(s3.headObject(r -> r.bucket("files").key("after")).lastModified())
+                .isBeforeOrEqualTo(node.time.now());
+        node.time.advance(Duration.ofMinutes(5));
+        sweep();
+        assertThat(s3.getObjectAsBytes(r -> r.bucket("files").key("before")).asUtf8String())
+                .isEqualTo("one");
+        assertThat(s3.getObjectAsBytes(r -> r.bucket("files").key("after")).asUtf8String())
+                .isEqualTo("two");
+    }
+
+    @Test
+    void aNodeThatHasMissedTheStepBackDeletesNoNewBlob() throws IOException {
+        node.context.contents().write(new ByteArrayInputStream(new byte[1]));
+        State stale = node.log.state();
+        node.submit(new Command.RewindTime());
+        String blob = node.context
+                .contents()
+                .write(new ByteArrayInputStream(new byte[1]))
+                .blobs()
+                .findFirst()
+                .orElseThrow();
+        var sweeper = new ContentSweeper(node.context, node.logic.modules());
+        node.time.skip(LEAD);
+        node.log.setAvailable(false);
+        for (int i = 0; i < 3; i++) {
+            node.log.lagging = stale;
+            sweeper.sweep();
+        }
+        assertThat(node.context.storage().blobs().list("")).contains(blob);
+    }
+
+    @Test
+    void aSnapshotWithAFutureDateDelaysTheNextOneOnlyUntilTheTimeIsSetBack() {
+        var daily = List.of(
+                new Resource<CacheSnapshot>("s", 1, node.log.state().nowMillis(), 0, null, Map.of(), List.of()));
+        long now = node.time.nowMillis();
+        assertThat(CacheState.SNAPSHOT_RULES.isDue(node.log.state(), daily, "03:00", now))
+                .isFalse();
+        node.submit(new Command.RewindTime());
+        assertThat(CacheState.SNAPSHOT_RULES.isDue(node.log.state(), daily, "03:00", now))
+                .isTrue();
+    }
+
+    @Test
+    void theGracePeriodOfARootKeyKeepsItsLength() {
+        node.submit(new RootKeys.Rotate("AKIA", new AccessKey("NEW", "secret"), 60_000));
+        node.submit(new Command.RewindTime());
+        State state = node.log.state();
+        long now = node.time.nowMillis();
+        assertThat(RootKeys.find(state, "AKIA", now + 59_000)).isNotNull();
+        assertThat(RootKeys.find(state, "AKIA", now + 61_000)).isNull();
+        assertThat(RootKeys.at(state, now + 1).id()).isEqualTo("NEW");
+    }
+}
