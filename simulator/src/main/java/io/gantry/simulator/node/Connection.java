@@ -21,8 +21,10 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,10 @@ final class Connection implements Socket {
     private final Stream down;
     private final Runnable clientDied = this::clientDied;
     private final Runnable serverDied = this::serverDied;
+
+    /** The tasks that the agent has reported as stopped. An order to stop one only asks for its report again. */
+    private final Set<String> stopped = new HashSet<>();
+
     private @Nullable Program server;
     private Consumer<String> frames = _ -> {};
     private Runnable left = () -> {};
@@ -99,9 +105,24 @@ final class Connection implements Socket {
             return;
         }
         Channel channel = logic.channels().open(connected, new Agent());
-        frames = channel::received;
+        frames = frame -> {
+            noteStopped(frame);
+            channel.received(frame);
+        };
         left = channel::closed;
         opened();
+    }
+
+    private void noteStopped(String frame) {
+        try {
+            if (AcsCodec.decode(frame) instanceof AcsMessage.GantryInventoryMessage inventory) {
+                inventory.tasks().stream()
+                        .filter(task -> "STOPPED".equals(task.status()))
+                        .forEach(task -> stopped.add(task.taskArn()));
+            }
+        } catch (MalformedMessageException malformed) {
+            world.bug(malformed);
+        }
     }
 
     private void opened() {
@@ -145,7 +166,9 @@ final class Connection implements Socket {
 
         @Override
         public void send(AcsMessage message) {
-            stops(message).forEach(arn -> world.observer().stopRequested(arn.substring(arn.lastIndexOf('/') + 1)));
+            stops(message).stream()
+                    .filter(arn -> !stopped.contains(arn))
+                    .forEach(arn -> world.observer().stopRequested(arn.substring(arn.lastIndexOf('/') + 1)));
             toClient(AcsCodec.encode(message));
         }
 
