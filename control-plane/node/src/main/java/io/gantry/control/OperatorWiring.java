@@ -122,15 +122,17 @@ record OperatorWiring(NodeWiring node, List<ServiceModule> modules, ApiCatalog c
                 node.clock));
         downloads.computeIfPresent(EventPeers.CALL, (_, copies) -> node.peerCalls.restrictDownload(copies));
         downloads.put("snapshot", node.closer.on(new SaveSnapshot(node.raft, node.context.clock())));
+        var lists = new BlobLists(node.context.storage().blobs(), node.peerCalls);
         var backups = new BackupScheduler(
                 new BackupWriter(node.context, node.raft::snapshot, state -> Modules.blobs(modules, state)),
+                action -> lists.ofOthers(BlobLists.TIMEOUT, (_, id) -> action.accept(id)),
                 node.config.storage().backups());
         node.closer.on(backups).start();
         node.metrics.gauges(backups.gauges());
         downloads.put("create-backup", backups);
         downloads.put("export-unknown-blobs", _ -> new UnknownBlobExport(node.context).open());
         downloads.putAll(node.storage.downloads());
-        downloads.putAll(new BlobLists(node.context.storage().blobs(), node.peerCalls).downloads());
+        downloads.putAll(lists.downloads());
         downloads.putAll(new ServicePeers(node.peerCalls).downloads(modules));
         return downloads;
     }

@@ -37,6 +37,9 @@ record RedundancyReport(JsonNode json) {
         if (json.isNull()) {
             return "";
         }
+        if (json.has("counting")) {
+            return "\nObject store: the copies of its blobs are being counted. Ask again in a moment.\n";
+        }
         List<String> silent =
                 json.path("silent").valueStream().map(JsonNode::asString).toList();
         int unavailable = json.path("unavailable").asInt();

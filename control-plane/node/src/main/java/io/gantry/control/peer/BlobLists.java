@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 
 /** Tells the members which blobs each has. A list is streamed, so only its first line must arrive quickly. */
 public record BlobLists(BlobStore blobs, PeerCalls peers) {
+    /** How long a member that is not busy may take to begin its list. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     private static final String CALL = "blob-list";
 
     /** Ends the wait for a node that hangs in the middle of its list. */
@@ -47,6 +50,9 @@ public record BlobLists(BlobStore blobs, PeerCalls peers) {
      * @return the members whose list is missing or incomplete
      */
     public List<String> ofOthers(Duration timeout, BiConsumer<String, String> action) {
+        if (blobs.isShared()) {
+            return List.of();
+        }
         var answers = new TreeMap<String, CompletableFuture<InputStream>>();
         for (Peer peer : peers.others()) {
             answers.put(peer.id(), peers.post(peer, CALL, Map.of(), timeout, BodyHandlers.ofInputStream()));

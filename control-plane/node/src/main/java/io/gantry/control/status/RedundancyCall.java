@@ -4,7 +4,6 @@ import io.gantry.control.admin.Peer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.blob.DeletionGuard;
 import io.gantry.control.aws.core.BackupState;
-import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
@@ -12,26 +11,87 @@ import io.gantry.control.peer.BlobLists;
 import io.gantry.control.peer.PeerCalls;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The operator call that counts the copies of the blobs. Its answer is empty if the store is external.
- *
- * @param used the blobs that a state refers to
+ * The operator call that counts the copies of the blobs. Its answer is empty if the store is external. Callers share
+ * one count; if that takes long, they are told so, and a later call gets its result.
  */
-public record RedundancyCall(NodeContext node, PeerCalls peers, Function<State, Stream<String>> used)
-        implements OperatorCall {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+public final class RedundancyCall implements OperatorCall {
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+    private static final Duration MAX_RESULT_AGE = Duration.ofSeconds(30);
+
+    private record Count(JsonNode result, long endedAtNanos) {}
+
+    private final NodeContext node;
+    private final PeerCalls peers;
+    private final Function<State, Stream<String>> used;
+    private final DeletionGuard backups;
+
+    /** Null once a caller has had its result. */
+    private @Nullable CompletableFuture<Count> count;
+
+    /** {@code used} gives the blobs that a state refers to. */
+    public RedundancyCall(NodeContext node, PeerCalls peers, Function<State, Stream<String>> used) {
+        this.node = node;
+        this.peers = peers;
+        this.used = used;
+        backups = new DeletionGuard(node.storage().blobs(), "");
+    }
 
     @Override
     public JsonNode answer(JsonNode request) {
-        BlobStore blobs = node.storage().blobs();
-        if (blobs.isShared()) {
+        if (node.storage().blobs().isShared()) {
             return JsonMapper.shared().createObjectNode();
         }
+        CompletableFuture<Count> shared = current();
+        try {
+            JsonNode result = shared.copy()
+                    .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join()
+                    .result();
+            forget(shared);
+            return result;
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof TimeoutException) {
+                return JsonMapper.shared()
+                        .createObjectNode()
+                        .put("counting", true)
+                        .put("safeToLoseNode", false);
+            }
+            throw failed.getCause() instanceof OperatorRefused refused ? refused : failed;
+        }
+    }
+
+    private synchronized CompletableFuture<Count> current() {
+        CompletableFuture<Count> last = count;
+        if (last != null
+                && (!last.isDone()
+                        || (!last.isCompletedExceptionally()
+                                && node.clock().nanoTime() - last.join().endedAtNanos() < MAX_RESULT_AGE.toNanos()))) {
+            return last;
+        }
+        CompletableFuture<Count> next = CompletableFuture.supplyAsync(
+                () -> new Count(count(), node.clock().nanoTime()), Thread::startVirtualThread);
+        count = next;
+        return next;
+    }
+
+    private synchronized void forget(CompletableFuture<Count> delivered) {
+        if (delivered.equals(count)) {
+            count = null;
+        }
+    }
+
+    private JsonNode count() {
         try {
             // Read before the lists, so that each blob that it refers to has been written.
             State state = node.replica().state();
@@ -40,11 +100,11 @@ public record RedundancyCall(NodeContext node, PeerCalls peers, Function<State, 
                     Stream.of(
                                     used.apply(state),
                                     BackupState.items(state).flatMap(backup -> backup.blobs().stream()),
-                                    new DeletionGuard(blobs, "").references(state).stream())
+                                    backups.references(state).stream())
                             .flatMap(ids -> ids));
-            var lists = new BlobLists(blobs, peers);
+            var lists = new BlobLists(node.storage().blobs(), peers);
             lists.own().forEach(id -> counter.add(node.node(), id));
-            return JsonMapper.shared().valueToTree(counter.result(lists.ofOthers(TIMEOUT, counter::add)));
+            return JsonMapper.shared().valueToTree(counter.result(lists.ofOthers(BlobLists.TIMEOUT, counter::add)));
         } catch (IOException failed) {
             throw OperatorRefused.conflict("The copies of the blobs cannot be counted: " + failed.getMessage());
         }

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private final NodeContext node;
     private final BlobStore blobs;
     private final BackupWriter writer;
+    private final UnknownBlobScan scan;
     private final BackupConfig config;
     private final List<BlobSweeper> sweepers;
     private final AtomicLong failures = new AtomicLong();
@@ -62,8 +64,14 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private long nextMarkerMillis;
     private long nextSweepMillis;
 
-    public BackupScheduler(BackupWriter writer, BackupConfig config) {
+    /** Lists the blobs of the other nodes, and returns those nodes that did not answer. */
+    public interface PeerBlobs {
+        List<String> list(Consumer<String> action);
+    }
+
+    public BackupScheduler(BackupWriter writer, PeerBlobs peers, BackupConfig config) {
         this.writer = writer;
+        scan = new UnknownBlobScan(writer, peers);
         this.config = config;
         node = writer.node();
         blobs = node.storage().blobs();
@@ -136,7 +144,7 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private void listUnknownBlobs() throws IOException {
         LostHistory lost = UnknownBlobs.unlisted(node.replica().state());
         if (lost != null && lost.toMillis() != Long.MAX_VALUE) {
-            new UnknownBlobScan(writer).run(lost);
+            scan.run(lost);
         }
     }
 

@@ -9,14 +9,14 @@ import io.gantry.control.aws.core.UnknownBlobs;
 import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the {@link UnknownBlobs} of a period of lost history, and stores their list. */
-record UnknownBlobScan(BackupWriter writer) {
+record UnknownBlobScan(BackupWriter writer, BackupScheduler.PeerBlobs peers) {
     private static final Logger log = LoggerFactory.getLogger(UnknownBlobScan.class);
 
     /** Call it once the store's backups are imported. */
@@ -24,7 +24,12 @@ record UnknownBlobScan(BackupWriter writer) {
         NodeContext node = writer.node();
         var blobs = new BackupBlobs(node.storage().blobs());
         State before = node.replica().state();
-        var unknown = new HashMap<>(blobs.store().sizes());
+        var unknown = new ConcurrentHashMap<>(blobs.store().sizes());
+        // Their sizes are not known until this node has copied them.
+        List<String> silent = peers.list(id -> unknown.putIfAbsent(id, 0L));
+        if (!silent.isEmpty()) {
+            throw new IOException("no blob is deleted after a restore until these nodes have listed theirs: " + silent);
+        }
         long now = node.clock().nowMillis();
         unknown.keySet().removeIf(id -> !mayBeLost(id, lost, now));
         writer.references().apply(before).forEach(unknown::remove);

@@ -67,6 +67,8 @@ class BackupTest {
     private final Bucket bucket = new Bucket();
     private final BackupReader reader = new BackupReader(bucket);
     private final List<Installation> started = new ArrayList<>();
+    private final List<String> peerBlobs = new ArrayList<>();
+    private final List<String> silentPeers = new ArrayList<>();
 
     private static final class Bucket implements BlobStore {
         final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
@@ -148,6 +150,10 @@ class BackupTest {
                             node.context,
                             () -> SnapshotImage.beginningWith(node.log.state()),
                             _ -> List.copyOf(used).stream()),
+                    action -> {
+                        peerBlobs.forEach(action);
+                        return silentPeers;
+                    },
                     new BackupConfig(interval, RETENTION));
             sweeper = new BlobSweeper(node.context, DATA, _ -> used.stream());
             started.add(this);
@@ -375,6 +381,28 @@ class BackupTest {
         original.restore(old.asRestored()).run(8);
 
         assertThat(bucket.objects).containsKey(later);
+    }
+
+    @Test
+    void anUnknownBlobThatOnlyOtherNodesHaveIsKept() throws IOException {
+        var original = new Installation(State.EMPTY, null);
+        Path snapshot = original.verify(original.scheduler.create()).snapshot();
+        original.run(1);
+        String later = original.store();
+        byte[] content = bucket.objects.remove(later);
+        silentPeers.add("n2");
+
+        var restored = original.restore(Backup.read(snapshot).asRestored());
+        restored.run(2);
+        silentPeers.clear();
+        peerBlobs.add(later);
+        restored.run(2);
+        bucket.objects.put(later, content);
+        String garbage = restored.store();
+        restored.used.clear();
+        restored.run(16);
+
+        assertThat(bucket.objects).containsKey(later).doesNotContainKey(garbage);
     }
 
     @Test
