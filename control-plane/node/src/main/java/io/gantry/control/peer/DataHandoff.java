@@ -21,10 +21,16 @@ public record DataHandoff(PeerCalls peers, DataSync sync) implements RaftMemberC
     @Override
     public @Nullable JsonNode pending(String leaving, int membersAfter, JsonNode request) {
         Map<String, Progress> progress = syncAllBut(leaving, request);
-        boolean complete = request.path("force").asBoolean(false)
+        return mayLeave(leaving, membersAfter, request.path("force").asBoolean(false), progress)
+                ? null
+                : JsonMapper.shared().valueToTree(progress);
+    }
+
+    /** Whether the copies have got far enough; throws {@link OperatorRefused} if they will not. */
+    public static boolean mayLeave(String leaving, int membersAfter, boolean force, Map<String, Progress> progress) {
+        return force
                 ? progress.values().stream().allMatch(Progress::finished)
                 : isComplete(leaving, membersAfter, progress);
-        return complete ? null : JsonMapper.shared().valueToTree(progress);
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.gantry.control.operator.OperatorCall;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -52,7 +52,7 @@ public final class DataSync {
      */
     public record Progress(
             boolean finished, int remaining, @Nullable String error, int unavailable, List<String> silent) {
-        static Progress failed(String error) {
+        public static Progress failed(String error) {
             return new Progress(true, 0, error, 0, List.of());
         }
     }
@@ -118,20 +118,12 @@ public final class DataSync {
             node.replica().catchUp().join();
             // Read before the listings, so that each blob that it refers to is in one of them.
             State state = node.replica().state();
-            var silent = new ArrayList<String>();
-            Set<String> offered = listOthers(silent);
-            if (node.keyring().copyFromPeers() > silent.size()) {
+            var copy = new BlobCopy(blobs, this::listOthers);
+            if (node.keyring().copyFromPeers() > copy.silentMembers()) {
                 return Progress.failed("a node did not send its encryption keys");
             }
-            int missingKeys = hasKeyInUse(state) ? 0 : 1;
-            var own = new HashSet<>(lists.own());
-            long unavailable = (blobs.isShared() ? Stream.<String>empty() : used.apply(state))
-                    .filter(id -> !own.contains(id) && !offered.contains(id))
-                    .distinct()
-                    .count();
-            offered.removeAll(own);
-            return new Progress(
-                    true, 0, copy(offered, silent, remaining), Math.toIntExact(unavailable) + missingKeys, silent);
+            return copy.run(
+                    used.apply(state), hasKeyInUse(state) ? 0 : 1, (ids, each) -> concurrently(ids, each, remaining));
         } catch (IOException | RuntimeException failed) {
             return Progress.failed(String.valueOf(failed.getMessage()));
         }
@@ -146,26 +138,14 @@ public final class DataSync {
         }
     }
 
-    /** Returns the error of a blob that was not copied, unless the others have deleted it meanwhile. */
-    private @Nullable String copy(Set<String> ids, List<String> silentBefore, AtomicInteger remaining) {
+    private static void concurrently(Set<String> ids, Consumer<String> copy, AtomicInteger remaining) {
         remaining.set(ids.size());
-        var errors = new ConcurrentHashMap<String, String>();
         ids.stream()
                 .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_COPIES, id -> {
-                    try {
-                        blobs.repair(id);
-                    } catch (IOException failed) {
-                        errors.put(id, String.valueOf(failed.getMessage()));
-                    }
+                    copy.accept(id);
                     return id;
                 }))
                 .forEach(_ -> remaining.decrementAndGet());
-        if (!errors.isEmpty()) {
-            var silent = new ArrayList<String>();
-            Set<String> offered = listOthers(silent);
-            errors.keySet().removeIf(id -> silentBefore.containsAll(silent) && !offered.contains(id));
-        }
-        return errors.values().stream().findAny().orElse(null);
     }
 
     private Set<String> listOthers(List<String> silent) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Keeps each blob in a file, which appears only when it is complete and fsynced. */
-public final class DirectoryBlobStore implements BlobStore {
+public final class DirectoryBlobStore implements LocalBlobStore {
     private static final Pattern ID = Pattern.compile("[a-z0-9-]{1,128}");
     private static final String TEMPORARY_PREFIX = ".";
 
@@ -90,7 +90,8 @@ public final class DirectoryBlobStore implements BlobStore {
         return Files.readAllBytes(file(id));
     }
 
-    boolean contains(String id) throws IOException {
+    @Override
+    public boolean contains(String id) throws IOException {
         return Files.exists(file(id));
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /** Keeps blobs on the heap, for tests and the simulator. */
-public final class MemoryBlobStore implements BlobStore {
+public final class MemoryBlobStore implements LocalBlobStore {
     private final Map<String, byte[]> blobs = new ConcurrentSkipListMap<>();
 
     @Override
@@ -32,6 +32,11 @@ public final class MemoryBlobStore implements BlobStore {
             throw new EOFException("blob " + id + " is truncated");
         }
         return Arrays.copyOfRange(content, position, position + length);
+    }
+
+    @Override
+    public boolean contains(String id) {
+        return blobs.containsKey(id);
     }
 
     @Override

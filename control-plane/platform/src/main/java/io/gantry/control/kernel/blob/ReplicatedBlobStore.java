@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.blob;
 
+import io.gantry.common.time.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
@@ -38,13 +39,19 @@ public final class ReplicatedBlobStore implements BlobStore {
         byte[] sendTo(Peer peer) throws IOException;
     }
 
-    private final DirectoryBlobStore local;
+    private final LocalBlobStore local;
+    private final Waiting waiting;
     private final Supplier<List<Peer>> peers;
 
     /** Index of the peer that answered last, so that reads do not keep waiting for a dead one. */
     private volatile int preferred;
 
-    public ReplicatedBlobStore(DirectoryBlobStore local, Supplier<List<Peer>> peers) {
+    public ReplicatedBlobStore(LocalBlobStore local, Supplier<List<Peer>> peers) {
+        this(local, peers, Waiting.BLOCKING);
+    }
+
+    public ReplicatedBlobStore(LocalBlobStore local, Supplier<List<Peer>> peers, Waiting waiting) {
+        this.waiting = waiting;
         this.local = local;
         this.peers = peers;
     }
@@ -60,7 +67,7 @@ public final class ReplicatedBlobStore implements BlobStore {
         }
     }
 
-    private static void awaitMajority(String id, List<Peer> others) throws IOException {
+    private void awaitMajority(String id, List<Peer> others) throws IOException {
         if (others.isEmpty()) {
             return;
         }
@@ -78,7 +85,7 @@ public final class ReplicatedBlobStore implements BlobStore {
             });
         }
         try {
-            majority.get(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            waiting.await(majority, WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException failed) {
             throw new IOException("no majority of the nodes stored the blob", failed);
         } catch (InterruptedException interrupted) {
