@@ -46,6 +46,11 @@ public final class IdSource {
         return DEPLOYMENT_BASE + random.nextLong(8 * DEPLOYMENT_BASE);
     }
 
+    /** The same id, dated at the given time if it is older. */
+    public static WorkerId notBefore(WorkerId id, long millis) {
+        return millisOf(id.high()) >= millis ? id : new WorkerId((millis << 16) | (id.high() & 0xFFFFL), id.low());
+    }
+
     /** When the id of a task or worker with this first half was drawn. */
     public static long millisOf(long high) {
         return high >>> 16;

@@ -3,6 +3,8 @@ package io.gantry.control.services.ebs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.IdSource;
+import io.gantry.common.model.WorkerId;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.TestNode;
 import io.gantry.control.admin.UnknownVolumeCalls;
@@ -262,6 +264,17 @@ final class RestoredVolumesTest extends EbsFixture {
         assertThat(register(restoredEcs, arn)).isEqualTo(arn);
         String older = arn.substring(0, arn.lastIndexOf('/') + 1) + "0".repeat(31) + '1';
         assertThatThrownBy(() -> register(restoredEcs, older)).hasMessageContaining("not registered");
+    }
+
+    @Test
+    void aWorkerThatJoinedWhileTheClockWasAheadGetsItsIdAgain() {
+        String arn = register(ecs, null);
+        restore(backUp());
+        long ahead = restored.time.nowMillis() + Duration.ofDays(40).toMillis();
+        String later = arn.substring(0, arn.lastIndexOf('/') + 1) + IdSource.notBefore(new WorkerId(1, 1), ahead);
+
+        assertThat(later).contains(Long.toHexString(ahead));
+        assertThat(register(restoredEcs, later)).isEqualTo(later);
     }
 
     @Test

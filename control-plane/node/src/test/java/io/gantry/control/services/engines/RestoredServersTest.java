@@ -7,15 +7,21 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.UnknownCopies;
 import io.gantry.control.services.ecs.agent.FakeVolumeWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.elasticache.core.CacheState;
 import io.gantry.control.services.engines.controller.ProbeTransport;
+import io.gantry.control.services.engines.core.Observation;
 import io.gantry.control.services.engines.core.Report;
 import io.gantry.control.services.engines.core.Roles;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.engines.core.Verification;
 import io.gantry.control.services.rds.core.DatabaseLifecycle;
+import io.gantry.control.services.sqs.core.StoreLifecycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,8 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
 import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.rds.model.DBInstance;
 
@@ -45,6 +53,15 @@ final class RestoredServersTest {
         node.probes = this::probe;
         node.client(EcsClient.builder()).createCluster(r -> r.clusterName("default"));
         first = worker();
+        createDatabase();
+        pass();
+        second = worker();
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+        backup = node.log.state();
+        node.time.advance(Duration.ofSeconds(1));
+    }
+
+    private void createDatabase() {
         rds().createDBInstance(r -> r.dbInstanceIdentifier("shop")
                 .engine("postgres")
                 .dbInstanceClass("db.t3.micro")
@@ -53,11 +70,6 @@ final class RestoredServersTest {
                 .publiclyAccessible(false)
                 .masterUsername("app")
                 .masterUserPassword("correct-horse"));
-        pass();
-        second = worker();
-        assertThat(database().dbInstanceStatus()).isEqualTo("available");
-        backup = node.log.state();
-        node.time.advance(Duration.ofSeconds(1));
     }
 
     private FakeVolumeWorker worker() {
@@ -225,5 +237,142 @@ final class RestoredServersTest {
         rds().deleteDBInstance(r -> r.dbInstanceIdentifier("shop").skipFinalSnapshot(true));
         node.time.advance(Duration.ofMinutes(2));
         assertThat(rds().describeDBInstances().dbInstances()).isEmpty();
+    }
+
+    private void deleteDatabase() {
+        rds().deleteDBInstance(r -> r.dbInstanceIdentifier("shop").skipFinalSnapshot(true));
+        node.time.advance(Duration.ofMinutes(2));
+        accepted.clear();
+    }
+
+    private State firstStateWhere(BooleanSupplier condition) {
+        for (int step = 0; step < 1_000 && !condition.getAsBoolean(); step++) {
+            node.time.advance(Duration.ofMillis(10));
+        }
+        assertThat(condition.getAsBoolean()).isTrue();
+        return node.log.state();
+    }
+
+    /** Creates the database again, and returns a backup from before its volume was on any worker. */
+    private State backupBeforePlacement() {
+        deleteDatabase();
+        createDatabase();
+        State early = firstStateWhere(() -> server().row() != null);
+        assertThat(server().primary().isEmpty()).isTrue();
+        pass();
+        return early;
+    }
+
+    private FakeVolumeWorker hostOf(ServerCopy member) {
+        return member.worker().id().equals(first.id) ? first : second;
+    }
+
+    private FakeVolumeWorker otherThan(FakeVolumeWorker worker) {
+        return worker == first ? second : first;
+    }
+
+    @Test
+    void aBackupFromTheMiddleOfAnEarlierRestoreStillFindsThePrimary() {
+        addStandbyAndFailOver();
+        restore(backup);
+        second.connectTo(node);
+        State middle =
+                firstStateWhere(() -> node.log.state().get(UnknownCopies.TABLE).size() > 0);
+        assertThat(server().server().roles().members()).containsExactly(1);
+        accepted.put(1, "");
+        first.connectTo(node);
+
+        restore(middle, first, second);
+
+        assertThat(server().primary().worker().id()).isEqualTo(second.id);
+    }
+
+    @Test
+    void aMemberGetsNoEmptyVolumeWhileASilentWorkerMayHaveItsData() {
+        State early = backupBeforePlacement();
+        FakeVolumeWorker host = hostOf(server().primary());
+
+        restore(early, otherThan(host));
+
+        assertThat(otherThan(host).disk).isEmpty();
+        host.connectTo(node);
+        pass();
+        assertThat(hostOf(server().primary())).isSameAs(host);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
+    void aStandbyIsOfferedIfThePrimaryWasPlacedAndLostSinceTheBackup() {
+        State early = backupBeforePlacement();
+        FakeVolumeWorker host = hostOf(server().primary());
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        host.crash();
+        host.disk.clear();
+        host.connect();
+
+        restore(early, first, second);
+
+        assertThat(message()).contains("--force-failover");
+        forceFailover();
+        assertThat(hostOf(server().primary())).isSameAs(otherThan(host));
+    }
+
+    @Test
+    void aPrimaryWhoseVolumeIsEmptyAgainDoesNotHideItsStandby() {
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        var seen = new Observation(
+                Report.parse("accepted=\nhas_data=false"),
+                Report.parse("accepted=000000001-999999999999999-1\nhas_data=true"),
+                0,
+                0);
+
+        Roles next = new Verification(server(), seen).next().roles();
+
+        assertThat(next.standby()).isEqualTo(2);
+        assertThat(server().member(next.primary()).isLost(0)).isTrue();
+    }
+
+    @Test
+    void aPrimaryWithoutAStampRulesOutNoOtherMember() {
+        restore(backup);
+        var seen = new Observation(Report.parse("accepted="), Report.NONE, 0, 0);
+
+        assertThat(new Verification(server(), seen).awaitedWorker()).isPresent();
+    }
+
+    @Test
+    void callsGoToNoMemberWhileTheRolesAreUnverified() {
+        String id = server().spec().id();
+        assertThat(StoreLifecycle.serving(node.log.state(), id).number()).isEqualTo(1);
+
+        restore(backup);
+
+        assertThat(StoreLifecycle.serving(node.log.state(), id)).isNull();
+    }
+
+    @Test
+    void aCacheThatWaitsForAReplicaNamesItsWorker() {
+        deleteDatabase();
+        ElastiCacheClient caches = node.client(ElastiCacheClient.builder());
+        caches.createReplicationGroup(r -> r.replicationGroupId("sessions")
+                .replicationGroupDescription("sessions")
+                .engine("valkey")
+                .cacheNodeType("cache.t4g.micro")
+                .numCacheClusters(2)
+                .automaticFailoverEnabled(true));
+        pass();
+        State state = node.log.state();
+        FakeVolumeWorker host = hostOf(
+                new ServerView(state, new CacheState().specs(state).findFirst().orElseThrow()).primary());
+
+        otherThan(host).disconnect();
+        host.disk.clear();
+        host.report();
+        pass();
+
+        assertThat(caches.describeEvents().events().getFirst().message())
+                .contains("--container-instance " + otherThan(host).id);
     }
 }

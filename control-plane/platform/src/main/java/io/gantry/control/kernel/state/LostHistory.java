@@ -33,6 +33,15 @@ public record LostHistory(long fromMillis, long toMillis) {
         return view.get(TABLE).values().anyMatch(period -> period.fromMillis <= millis && millis <= period.toMillis);
     }
 
+    /**
+     * The same, if clocks may have been wrong: the end of a period then proves nothing, nor does a start in the future.
+     */
+    public static boolean mayCover(View view, long millis, long nowMillis) {
+        return view.get(TABLE)
+                .values()
+                .anyMatch(period -> period.fromMillis <= millis || period.fromMillis > nowMillis);
+    }
+
     /** The time of the last command before the latest loss; 0 if there has been none. */
     public static long lastBeginMillis(View view) {
         return view.get(TABLE).values().mapToLong(LostHistory::fromMillis).max().orElse(0);

@@ -16,11 +16,9 @@ import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.VolumeCopy.Role;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,18 +87,14 @@ public final class UnknownCopies {
 
     /** Those that the latest restore or recovery has left. Older ones have been passed over. */
     public static Stream<VolumeCopy.Key> recent(View view) {
-        long since = LostHistory.lastBeginMillis(view);
+        return foundAfter(view, LostHistory.lastBeginMillis(view));
+    }
+
+    public static Stream<VolumeCopy.Key> foundAfter(View view, long since) {
         return view.get(TABLE)
                 .values()
                 .filter(copy -> copy.foundAtMillis() > since)
                 .map(UnknownCopy::key);
-    }
-
-    /** The newest of the {@link #recent} copies of a volume. */
-    public static Optional<VolumeCopy.Key> newestOf(View view, String volumeId) {
-        return recent(view)
-                .filter(key -> key.volumeId().equals(volumeId))
-                .max(Comparator.comparingLong(VolumeCopy.Key::generation));
     }
 
     private static Reply report(Tx tx, Report report) {

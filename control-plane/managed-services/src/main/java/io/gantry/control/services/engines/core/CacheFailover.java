@@ -89,6 +89,14 @@ public final class CacheFailover {
                 .orElse(null);
     }
 
+    /** The replica that a cache without data waits for. */
+    public Optional<ServerCopy> awaitedReplica() {
+        return roles.replicas().stream()
+                .filter(member -> isDataLost() && isAwaited(member))
+                .findFirst()
+                .map(view::member);
+    }
+
     private Report report(int member) {
         return seen.of(roles, member);
     }

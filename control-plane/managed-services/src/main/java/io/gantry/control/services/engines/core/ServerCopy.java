@@ -3,6 +3,7 @@ package io.gantry.control.services.engines.core;
 import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -22,6 +23,7 @@ import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a server's data in a state: its volume, service and task. */
@@ -121,7 +123,17 @@ public record ServerCopy(State state, String serverId, int number) {
 
     /** Its data on a worker, if it was created in a history that is lost. */
     public Optional<VolumeCopy.Key> unknownCopy() {
-        return UnknownCopies.newestOf(state, volumeId());
+        String id = volumeId();
+        return unknownCopies(state, serverId)
+                .filter(key -> key.volumeId().equals(id))
+                .max(Comparator.comparingLong(VolumeCopy.Key::generation));
+    }
+
+    /** The unknown copies that a server has not passed over. A backup can date from its previous verification. */
+    static Stream<VolumeCopy.Key> unknownCopies(State state, String serverId) {
+        Resource<Server> row = EngineState.SERVERS.find(state, serverId);
+        long changedAtMillis = row == null ? Long.MAX_VALUE : row.model().revision();
+        return UnknownCopies.foundAfter(state, Math.min(LostHistory.lastBeginMillis(state), changedAtMillis));
     }
 
     private boolean isDeregistered() {

@@ -1,6 +1,5 @@
 package io.gantry.control.services.engines.core;
 
-import io.gantry.control.services.ebs.core.UnknownCopies;
 import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -47,9 +46,14 @@ public record Verification(ServerView view, Observation seen) {
                 .orElseGet(() -> server.with(verified(roles.epoch(), roles.primary(), roles.standby())));
     }
 
-    /** A worker that may have a newer member. There is none while the primary has no newer stamp. */
+    /**
+     * A worker that may have a newer member. There is none while the primary has its data and no newer stamp, unless
+     * the standby that could have replaced it is gone.
+     */
     public Optional<Worker> awaitedWorker() {
-        return hasAnswered(roles().primary()) && !hasNewerStamp()
+        return !accepted(roles().primary()).isEmpty()
+                        && !hasNewerStamp()
+                        && (roles().standby() == 0 || !view.standby().isLost(0))
                 ? Optional.empty()
                 : UnverifiedWorker.awaited(view.state())
                         .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES))
@@ -80,8 +84,9 @@ public record Verification(ServerView view, Observation seen) {
     }
 
     private List<Integer> unknownMembers() {
-        Set<String> volumes =
-                UnknownCopies.recent(view.state()).map(VolumeCopy.Key::volumeId).collect(Collectors.toSet());
+        Set<String> volumes = ServerCopy.unknownCopies(view.state(), view.spec().id())
+                .map(VolumeCopy.Key::volumeId)
+                .collect(Collectors.toSet());
         return volumes.isEmpty()
                 ? List.of()
                 : IntStream.rangeClosed(roles().lastMember() + 1, roles().lastMember() + MAX_UNKNOWN_MEMBERS)
@@ -113,11 +118,16 @@ public record Verification(ServerView view, Observation seen) {
                         .thenComparing(Comparator.naturalOrder()))
                 .orElse(0);
         int epoch = Integer.parseInt(stamp.group(1));
+        boolean isEmpty = seen.of(roles(), primary).lacksData();
+        boolean initialized =
+                server.initialized() || !isEmpty || roles().members().stream().anyMatch(this::hasData);
+        // A volume that was created again says nothing of its loss. A member without a volume counts as lost.
+        int named = initialized && isEmpty ? roles().highestMember() + 1 : primary;
         return new Server(
-                verified(epoch, primary, standby),
+                verified(epoch, named, standby),
                 Long.parseLong(stamp.group(2)),
                 "",
-                server.initialized() || !seen.of(roles(), primary).lacksData(),
+                initialized,
                 server.failovers(),
                 server.status());
     }

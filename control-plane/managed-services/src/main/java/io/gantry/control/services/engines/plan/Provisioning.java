@@ -27,6 +27,7 @@ import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Roles;
+import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
@@ -167,9 +168,15 @@ public final class Provisioning {
     private void run(ServerCopy member, TaskDefinitionKey definition, LongSupplier deployment) {
         Service service = member.service();
         EbsVolume volume = member.volume();
-        int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
-        var wanted = ManagedServices.spec(ecs, EngineServices.of(view, member), definition);
         Roles roles = view.server().roles();
+        if (volume != null && hasLostItsOnlyCopy(member, volume)) {
+            commands.add(new Volumes.Delete(member.volumeId()));
+            return;
+        }
+        // A task would get a new, empty copy, which would hide the one that a silent worker may have.
+        boolean awaitsCopy = roles.replication() == Roles.Replication.UNVERIFIED && volume != null && member.isEmpty();
+        int count = spec.intent().goal() == Intent.Goal.RUNNING && !awaitsCopy ? 1 : 0;
+        var wanted = ManagedServices.spec(ecs, EngineServices.of(view, member), definition);
         if (volume == null
                 && (roles.replication() == Roles.Replication.UNVERIFIED || member.number() == roles.primary())) {
             member.unknownCopy().ifPresent(copy -> commands.add(new UnknownCopies.Adopt(copy, Managed.TAGS)));
@@ -216,6 +223,19 @@ public final class Provisioning {
         }
         ServerCopyPlans.recordStorage(member, spec.volumeTags()).ifPresent(commands::add);
         commands.addAll(ServerCopyPlans.tidy(member));
+    }
+
+    /**
+     * After a restore, a primary that had data can have a volume that was never placed. Without that it counts as lost.
+     */
+    private boolean hasLostItsOnlyCopy(ServerCopy member, EbsVolume volume) {
+        Server server = view.server();
+        return !spec.isCache()
+                && server.initialized()
+                && member.number() == server.roles().primary()
+                && server.roles().replication() != Roles.Replication.UNVERIFIED
+                && member.isEmpty()
+                && volume.data().source() == null;
     }
 
     private void secure(ServerCopy member) {

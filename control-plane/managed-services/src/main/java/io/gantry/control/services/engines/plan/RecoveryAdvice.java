@@ -4,6 +4,7 @@ import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.CacheFailover;
 import io.gantry.control.services.engines.core.Observation;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerView;
@@ -46,6 +47,14 @@ record RecoveryAdvice(ServerView view, Observation seen) {
                         ? "Its primary is on a worker that the restored control plane does not know. If that worker still exists, give it a new key, and it serves again. "
                         : "The data of its primary is gone. ")
                 + withoutPrimary();
+    }
+
+    /** What a cache waits for; null if that is nothing, or only its primary. */
+    @Nullable String forCache(CacheFailover cache) {
+        String obstacle = cache.obstacle();
+        return obstacle == null
+                ? null
+                : obstacle + cache.awaitedReplica().map(this::ifGone).orElse("");
     }
 
     /** Whether no member of a database can serve again. */

@@ -233,7 +233,7 @@ public final class Supervision {
             fault = down && view.isApplied() ? "rebooting" : null;
             message = Stream.of(
                             complaint,
-                            cache == null ? null : cache.obstacle(),
+                            cache == null ? null : advice.forCache(cache),
                             primary.text("problem"),
                             advice.forPrimary())
                     .filter(text -> text != null && !text.isEmpty())
@@ -244,7 +244,7 @@ public final class Supervision {
             message = view.primary().problem();
         }
         if (message == null && cache != null) {
-            message = cache.obstacle();
+            message = advice.forCache(cache);
         }
         if (message == null && wantsStandby && !inSync && server.initialized()) {
             message = ("The standby is not in sync, so there can be no failover. "

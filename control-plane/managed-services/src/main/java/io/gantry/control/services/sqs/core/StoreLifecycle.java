@@ -98,7 +98,15 @@ public final class StoreLifecycle implements ServerOwner {
         return Ec2Ids.derive("subnet", row.id());
     }
 
-    /** The member that calls go to; null until the server has data that stays. */
+    /** The member that calls go to. Null while its role is unverified, because it may then hold each call for good. */
+    public static @Nullable ServerCopy serving(State state, String storeId) {
+        Resource<Server> server = EngineState.SERVERS.find(state, storeId);
+        return server == null || server.model().roles().replication() == Roles.Replication.UNVERIFIED
+                ? null
+                : primary(state, storeId);
+    }
+
+    /** Null until the server has data that stays. */
     public static @Nullable ServerCopy primary(State state, String storeId) {
         Resource<Server> server = EngineState.SERVERS.find(state, storeId);
         return server == null || !server.model().initialized()

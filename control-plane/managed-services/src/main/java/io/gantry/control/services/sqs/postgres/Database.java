@@ -177,10 +177,10 @@ public final class Database {
             }
             return external;
         }
-        ServerCopy primary = StoreLifecycle.primary(state, store.id());
+        ServerCopy primary = StoreLifecycle.serving(state, store.id());
         Task task = primary == null ? null : primary.task();
         Worker worker = primary == null ? null : primary.worker();
-        if (worker != null && !worker.connected()) {
+        if (worker != null && !worker.connected() && worker.status() != Worker.Status.INACTIVE) {
             throw new IOException(
                     "Its worker %s is not connected. Unless a standby takes over, bring that back, or deregister it to give up its messages."
                             .formatted(worker.id()));

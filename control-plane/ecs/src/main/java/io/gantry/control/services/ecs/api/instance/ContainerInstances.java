@@ -76,7 +76,7 @@ public final class ContainerInstances {
             throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
         var command = new InstanceCommand.RegisterWorker(
-                known == null ? context.ids().worker() : known,
+                known == null ? newId() : known,
                 known != null && !isFromLostHistory(known, key),
                 cluster,
                 attributes,
@@ -94,12 +94,19 @@ public final class ContainerInstances {
                 .build();
     }
 
+    /** A restore tells by an id's time whether it is newer than the backup, so that never precedes the log's. */
+    private WorkerId newId() {
+        WorkerId drawn = context.ids().worker();
+        return IdSource.notBefore(drawn, context.replica().state().nowMillis());
+    }
+
     /** Whether a restore has lost the registration of an id. The worker gets that id again, and keeps its tasks. */
     private boolean isFromLostHistory(WorkerId id, @Nullable WorkerKey key) {
         State root = context.replica().state();
         long registeredAt = IdSource.millisOf(id.high());
         return (key == null || key.instance() == null)
-                && (LostHistory.covers(root, registeredAt) || (root.restored() && registeredAt > root.nowMillis()))
+                && (LostHistory.mayCover(root, registeredAt, root.nowMillis())
+                        || (root.restored() && registeredAt > root.nowMillis()))
                 && root.everywhere().allMatch(region -> region.get(EcsTables.WORKERS, id) == null);
     }
 

@@ -29,6 +29,7 @@ import java.util.Map;
 
 /** Adopts the tasks and volumes that workers got in a history which is lost. */
 final class InventoryEdits {
+
     private InventoryEdits() {}
 
     static void declare(Schema.Builder schema) {
@@ -48,9 +49,10 @@ final class InventoryEdits {
         return Reply.DONE;
     }
 
-    /** A worker that first registered in a lost period may have tasks and volumes from it. */
+    /** A worker that may first have registered in a lost period may have tasks and volumes from it. */
     static void added(Tx tx, WorkerId worker) {
-        if (LostHistory.covers(tx, IdSource.millisOf(worker.high()))) {
+
+        if (LostHistory.mayCover(tx, IdSource.millisOf(worker.high()), tx.nowMillis())) {
             tx.put(UnverifiedWorker.TABLE, new UnverifiedWorker(worker));
         }
     }
