@@ -15,12 +15,14 @@ import java.util.SplittableRandom;
  * @param seed of all randomness in the run
  * @param nodes the number of nodes, at least 1
  * @param workers the number of workers, at least 1
+ * @param users the number of users; in {@link Scenario#RECOVERY}, each has one server
  * @param thinkTime the average time between two calls of a user
  * @param length of the period with faults; afterwards all are healed
  * @param log how much of the log nodes keep
  */
 public record Plan(
         long seed,
+        Scenario scenario,
         int nodes,
         int workers,
         int users,
@@ -55,12 +57,15 @@ public record Plan(
     /** Derives a plan from a seed. */
     public static Plan of(long seed, Shape shape) {
         var random = new SplittableRandom(seed);
-        int nodes = shape.nodes() > 0 ? shape.nodes() : 1 + 2 * random.nextInt(3);
-        int workers = shape.workers() > 0 ? shape.workers() : 3 + random.nextInt(12);
-        int users = shape.users() > 0 ? shape.users() : 1 + random.nextInt(6);
+        // In a small installation, most faults hit a server.
+        boolean small = shape.scenario() == Scenario.RECOVERY;
+        int nodes = shape.nodes() > 0 ? shape.nodes() : 1 + 2 * random.nextInt(small ? 2 : 3);
+        int workers = shape.workers() > 0 ? shape.workers() : small ? 2 + random.nextInt(3) : 3 + random.nextInt(12);
+        int users = shape.users() > 0 ? shape.users() : 1 + random.nextInt(small ? 3 : 6);
         int snapshot = List.of(20, 100, 1_000).get(random.nextInt(3));
         return new Plan(
                 seed,
+                shape.scenario(),
                 nodes,
                 workers,
                 users,
@@ -109,11 +114,11 @@ public record Plan(
 
     /** The same run with other faults. */
     public Plan with(List<Fault> others) {
-        return new Plan(seed, nodes, workers, users, thinkTime, length, log, others);
+        return new Plan(seed, scenario, nodes, workers, users, thinkTime, length, log, others);
     }
 
     /** The same run with fewer users or a shorter length. */
     Plan with(int fewerUsers, Duration shorter) {
-        return new Plan(seed, nodes, workers, fewerUsers, thinkTime, shorter, log, faults);
+        return new Plan(seed, scenario, nodes, workers, fewerUsers, thinkTime, shorter, log, faults);
     }
 }

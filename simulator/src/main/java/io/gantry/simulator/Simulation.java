@@ -1,32 +1,26 @@
 package io.gantry.simulator;
 
-import io.gantry.common.model.Resources;
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.FargatePool;
-import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.Checks;
-import io.gantry.simulator.check.ConvergenceCheck;
-import io.gantry.simulator.check.PromisesAreKept;
-import io.gantry.simulator.check.TasksOutliveOutages;
 import io.gantry.simulator.fault.FaultInjector;
-import io.gantry.simulator.load.Users;
+import io.gantry.simulator.load.Workload;
 import io.gantry.simulator.node.ControlNode;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
 import io.gantry.simulator.rule.InvariantViolation;
+import io.gantry.simulator.server.ServerWorkload;
 import io.gantry.simulator.time.EventQueue;
 import io.gantry.worker.core.ContainerKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * converges.
  */
 public final class Simulation {
-    private static final String CLUSTER = "default";
-    private static final int ZONES = 3;
+
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** More events in one simulated second indicate a livelock. */
@@ -48,11 +41,10 @@ public final class Simulation {
     private final Plan plan;
     private final Consumer<String> trace;
     private final World world;
-    private final Checks checks;
-    private final PromisesAreKept promises = new PromisesAreKept();
-    private final AnswersAgree answers;
+    private final Workload workload;
+    private final FaultInjector injector;
     private final CRC32C checksum = new CRC32C();
-    private final Users users;
+    private Checks checks;
     private @Nullable Throwable failure;
 
     /**
@@ -70,29 +62,20 @@ public final class Simulation {
         this.trace = trace;
         var random = new SplittableRandom(plan.seed());
         this.world = new World(random.split(), plan.nodes(), plan.log(), new CheckingObserver());
-        this.answers = new AnswersAgree(world.eventQueue()::nowNanos);
+
         // One run in five has the setting "fencing: all".
         world.configure(policy.withSelectiveFencing(plan.seed() % 5 != 0));
-        this.checks = new Checks(List.of(
-                new TraceWriter(world, this::writeTrace),
-                promises,
-                answers,
-                new TasksOutliveOutages(world, plan.faults())));
-        for (int i = 0; i < plan.workers(); i++) {
-            int size = 1 << random.nextInt(3);
-            world.add(new WorkerMachine.Kind(
-                    CLUSTER,
-                    new Resources(1_024 * size, 2_048 * size),
-                    Map.of(
-                            "ecs.availability-zone",
-                            "zone-" + i % ZONES,
-                            VpcNetwork.MODE_ATTRIBUTE,
-                            "enforced",
-                            FargatePool.ATTRIBUTE,
-                            "containers")));
-        }
-        this.users = new Users(
-                world, CLUSTER, plan.users(), plan.thinkTime(), random.split(), promises, answers, this::writeTrace);
+        this.workload = plan.scenario() == Scenario.RECOVERY
+                ? new ServerWorkload(world, plan.workers(), plan.users(), random, this::writeTrace)
+                : new TaskWorkload(world, plan, random, this::writeTrace);
+        this.injector = new FaultInjector(world, workload::inject, this::writeTrace);
+        this.checks = newChecks();
+    }
+
+    private Checks newChecks() {
+        return new Checks(
+                Stream.concat(Stream.of(new TraceWriter(world, this::writeTrace)), workload.invariants().stream())
+                        .toList());
     }
 
     private final class CheckingObserver implements World.Observer {
@@ -112,6 +95,12 @@ public final class Simulation {
         @Override
         public void container(String worker, ContainerKey container, boolean runs) {
             checks.container(worker, container, runs);
+        }
+
+        /** The invariants remember a history that has ended. */
+        @Override
+        public void restored() {
+            checks = newChecks();
         }
 
         @Override
@@ -136,8 +125,8 @@ public final class Simulation {
         try {
             begin();
             runUntil(plan.healedAfter().toNanos());
-            users.end();
-            new FaultInjector(world, this::writeTrace).healAll();
+            workload.end();
+            injector.healAll();
             writeTrace("all faults are healed");
             awaitConvergence();
         } catch (RuntimeException | AssertionError thrown) {
@@ -169,9 +158,9 @@ public final class Simulation {
         for (WorkerMachine machine : world.workers()) {
             world.eventQueue().after(Duration.ofSeconds(2).toNanos(), machine::start);
         }
-        var injector = new FaultInjector(world, this::writeTrace);
+
         plan.faults().forEach(injector::schedule);
-        world.eventQueue().after(Duration.ofSeconds(10).toNanos(), users::begin);
+        world.eventQueue().after(Duration.ofSeconds(10).toNanos(), workload::begin);
     }
 
     private void runUntil(long endNanos) {
@@ -191,17 +180,17 @@ public final class Simulation {
 
     /** Waits for convergence; a problem that outlasts the timeout fails the run. */
     private void awaitConvergence() {
-        var convergence = new ConvergenceCheck();
+
         long end = world.eventQueue().nowNanos() + CONVERGENCE_TIMEOUT.toNanos();
         long limit;
         do {
             runUntil(world.eventQueue().nowNanos() + SAMPLE_INTERVAL.toNanos());
-            convergence.sample(world);
+            workload.sample();
             // A service that starts one task at a time gets twice as long, while it progresses.
-            limit = convergence.isChanging() ? end + CONVERGENCE_TIMEOUT.toNanos() : end;
-        } while (failure == null && world.eventQueue().nowNanos() < limit && !convergence.hasConverged());
+            limit = workload.isChanging() ? end + CONVERGENCE_TIMEOUT.toNanos() : end;
+        } while (failure == null && world.eventQueue().nowNanos() < limit && !workload.hasConverged());
         if (failure == null) {
-            convergence.check(world);
+            workload.check();
             checks.converged(world);
         }
     }

@@ -62,7 +62,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--scenario",
             paramLabel = "NAME",
             description =
-                    "faults to inject: all, calm, leader-loss, quorum-loss, worker-loss, zone-loss, power-loss, partitions, bad-disks or wrong-clocks (default: ${DEFAULT-VALUE})")
+                    "faults to inject: all, calm, leader-loss, quorum-loss, worker-loss, zone-loss, power-loss, partitions, bad-disks or wrong-clocks; or recovery, which runs databases, caches and queues through lost disks and restores (default: ${DEFAULT-VALUE})")
     private String scenario = "all";
 
     @Option(

@@ -2,6 +2,7 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.InvariantViolation.unless;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -21,6 +22,10 @@ final class PercentagesHold implements Invariant {
         }
         Service service = step.before().services().get(plan.service());
         if (service == null || !service.active() || service.external() || service.daemon()) {
+            return;
+        }
+        // The member of a server has one volume, so its task must stop before the next one starts.
+        if (service.key().cluster().equals(ManagedTasks.CLUSTER)) {
             return;
         }
         long now = step.after().nowMillis();

@@ -6,11 +6,13 @@ import io.gantry.simulator.net.Network.Conditions;
 import io.gantry.simulator.node.ControlNode;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -19,14 +21,18 @@ public final class FaultInjector {
     private static final long MILLI = 1_000_000;
 
     private final World world;
+    private final BiFunction<FaultKind, SplittableRandom, Runnable> ofWorkload;
     private final Consumer<String> trace;
 
     /**
      * Creates the injector.
      *
+     * @param ofWorkload injects a fault that depends on the workload, and returns what heals it
      * @param trace receives a line when a fault begins and when it ends
      */
-    public FaultInjector(World world, Consumer<String> trace) {
+    public FaultInjector(
+            World world, BiFunction<FaultKind, SplittableRandom, Runnable> ofWorkload, Consumer<String> trace) {
+        this.ofWorkload = ofWorkload;
         this.world = world;
         this.trace = trace;
     }
@@ -84,6 +90,16 @@ public final class FaultInjector {
                 silenced(fault, List.copyOf(world.workers()));
                 yield degradeNetwork(random);
             }
+            case CLOCK_JUMP -> {
+                ControlNode node = node(random);
+                node.host()
+                        .skew(Duration.ofDays(List.of(3, 40, 400, -3, -400).get(random.nextInt(5)))
+                                .toMillis());
+                yield () -> node.host().skew(0);
+            }
+            case WORKERS_CUT_APART -> cutApart(any(world.workers(), random));
+            case WORKER_STAYS_DOWN, DISK_LOST, DISK_LOST_IN_COPY, BACKUP_RESTORED ->
+                ofWorkload.apply(fault.kind(), random);
         };
         trace.accept(fault + " begins");
         world.eventQueue().after(fault.forMillis() * MILLI, () -> {
@@ -218,6 +234,14 @@ public final class FaultInjector {
         List<String> nodes =
                 world.group().ids().stream().filter(_ -> random.nextInt(3) > 0).toList();
         return random.nextInt(4) == 0 ? cut(nodes, workers, false) : cut(workers, nodes, random.nextInt(4) > 0);
+    }
+
+    private Runnable cutApart(WorkerMachine machine) {
+        List<String> others = world.workers().stream()
+                .filter(each -> !each.equals(machine))
+                .map(WorkerMachine::name)
+                .toList();
+        return cut(List.of(machine.name()), others, true);
     }
 
     private Runnable cut(List<String> from, List<String> to, boolean both) {

@@ -1,6 +1,6 @@
 package io.gantry.simulator.fault;
 
-/** The kinds of faults. Each is healed after a while. */
+/** The kinds of faults. Those up to {@link #BAD_NETWORK} suit every workload. */
 public enum FaultKind {
     /** A node is killed; at least half of the time it is the leader, if there is one. */
     NODE_KILLED,
@@ -35,5 +35,17 @@ public enum FaultKind {
     /** All machines of a zone lose their power. */
     ZONE_LOST,
     /** Messages are delayed, lost or duplicated. */
-    BAD_NETWORK
+    BAD_NETWORK,
+    /** A node's clock is wrong by days or months. */
+    CLOCK_JUMP,
+    /** A worker's machine is cut off from the other workers, and reaches the nodes. */
+    WORKERS_CUT_APART,
+    /** A worker is killed, and its containers run on. Only the operator starts it again. */
+    WORKER_STAYS_DOWN,
+    /** A machine loses its volumes, or is gone for good. */
+    DISK_LOST,
+    /** The same for the source or the target, at one of the next steps of a copy between engines. */
+    DISK_LOST_IN_COPY,
+    /** All nodes start again from any earlier backup. */
+    BACKUP_RESTORED
 }

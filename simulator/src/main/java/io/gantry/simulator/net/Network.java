@@ -62,6 +62,11 @@ public final class Network {
         return cuts.isEmpty() || !cuts.containsKey(new Link(from, to));
     }
 
+    /** Whether a link works in both directions. */
+    public boolean connects(String one, String other) {
+        return passes(one, other) && passes(other, one);
+    }
+
     boolean isLossy() {
         return conditions.lost() > 0 && random.nextDouble() < conditions.lost();
     }

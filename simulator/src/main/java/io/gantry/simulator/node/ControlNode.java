@@ -11,10 +11,11 @@ import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ApiCatalog;
-import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.ecs.EcsModule;
@@ -27,6 +28,7 @@ import io.gantry.simulator.log.LogDisk;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.time.Host;
 import io.gantry.simulator.time.Program;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -42,10 +44,11 @@ public final class ControlNode {
             "us-east-1", "123456789012", new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
 
     private final Host host;
-    private final LogDisk disk;
+
     private final World world;
     private final SplittableRandom random;
     private final LogNode.Limits limits;
+    private LogDisk disk;
     private @Nullable Incarnation incarnation;
 
     /**
@@ -54,7 +57,12 @@ public final class ControlNode {
      * @param program the process, which can be killed or paused
      */
     private record Incarnation(
-            Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, NodeContext context) {}
+            Program program,
+            LogNode log,
+            NodeLogic logic,
+            Dispatcher dispatcher,
+            Map<Class<?>, Dispatcher> byService,
+            NodeContext context) {}
 
     public ControlNode(World world, String id, LogNode.Limits limits, SplittableRandom random) {
         this.world = world;
@@ -133,8 +141,8 @@ public final class ControlNode {
                 own,
                 loops,
                 world.coroutines(),
-                world.storage(),
-                Keyring.inMemory());
+                storage(program),
+                world.keyring());
         NodeLogic logic = NodeLogic.start(
                 context,
                 log.clock(),
@@ -154,12 +162,24 @@ public final class ControlNode {
                         world.scalingTiming(),
                         List.of(),
                         EngineSettings.DEFAULT,
-                        null));
+                        null),
+                world.modules());
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());
-        incarnation = new Incarnation(program, log, logic, dispatcher, context);
+        incarnation = new Incarnation(
+                program, log, logic, dispatcher, new HashMap<>(Map.of(EcsModule.class, dispatcher)), context);
         log.start();
+    }
+
+    /** The shared object store. Work that may block runs as a coroutine of this node. */
+    private NodeContext.Storage storage(Program program) {
+        NodeContext.Storage shared = world.storage();
+        return new NodeContext.Storage(
+                shared.blobs(),
+                shared.logQuotaBytes(),
+                shared.limits(),
+                work -> world.coroutines().begin(program, work));
     }
 
     private static Dispatcher dispatcher(List<Api> apis) {
@@ -177,6 +197,13 @@ public final class ControlNode {
         public String telemetry() {
             return "http://" + id + "/tcs/";
         }
+    }
+
+    /** Stops the node, and gives it a new disk with a backup. */
+    void restore(State backup) {
+        kill();
+        disk = new LogDisk(world.eventQueue(), random.split());
+        disk.begin(SnapshotImage.beginningWith(backup));
     }
 
     /** SIGKILL. */
@@ -212,10 +239,21 @@ public final class ControlNode {
 
     /** Calls an operation of any service on this node, without the network. */
     public CompletableFuture<SdkPojo> call(SdkPojo request) {
+        return call(ServiceModule.class, request);
+    }
+
+    /** The same, but builds only the APIs of the modules of a class, which is much faster. */
+    public CompletableFuture<SdkPojo> call(Class<? extends ServiceModule> service, SdkPojo request) {
         Incarnation current = running();
+        Dispatcher dispatcher = current.byService()
+                .computeIfAbsent(
+                        service,
+                        _ -> dispatcher(new ApiCatalog(current.logic().modules().stream()
+                                        .filter(service::isInstance)
+                                        .toList())
+                                .apis()));
         return CompletableFuture.supplyAsync(
-                () -> dispatcher(new ApiCatalog(current.logic().modules()).apis())
-                        .call(Identity.ANONYMOUS, request, Map.of()),
+                () -> dispatcher.call(Identity.ANONYMOUS, request, Map.of()),
                 body -> current.program().act(() -> world.coroutines().begin(current.program(), body)));
     }
 

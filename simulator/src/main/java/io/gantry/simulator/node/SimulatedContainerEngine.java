@@ -1,6 +1,7 @@
 package io.gantry.simulator.node;
 
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.simulator.time.EventQueue;
 import io.gantry.simulator.time.Host;
 import io.gantry.worker.core.AgentAction;
@@ -55,6 +56,7 @@ final class SimulatedContainerEngine implements ContainerRuntime {
     private int ports = FIRST_PORT;
     private int boots;
     private double slowness = 1;
+    private MachineVolumes storage = MachineVolumes.NONE;
 
     /** Is notified when containers start and stop. */
     interface RunsListener {
@@ -67,6 +69,7 @@ final class SimulatedContainerEngine implements ContainerRuntime {
         private final ContainerKey key;
         private final String id;
         private final Image image;
+        private final AcsTask task;
         private final AcsContainer spec;
         private boolean running;
         private int run;
@@ -74,7 +77,8 @@ final class SimulatedContainerEngine implements ContainerRuntime {
         private @Nullable RuntimeFacts facts;
         private @Nullable Exit exit;
 
-        private Container(ContainerKey key, String id, AcsContainer spec, Image image) {
+        private Container(ContainerKey key, String id, AcsTask task, AcsContainer spec, Image image) {
+            this.task = task;
             this.key = key;
             this.id = id;
             this.spec = spec;
@@ -100,6 +104,14 @@ final class SimulatedContainerEngine implements ContainerRuntime {
     /** Sets the receiver of future events; earlier ones are not replayed. */
     void setEventListener(Consumer<AgentEvent> worker) {
         events = worker;
+    }
+
+    void install(MachineVolumes volumes) {
+        storage = volumes;
+    }
+
+    double slowness() {
+        return slowness;
     }
 
     /** Multiplies the duration of operations by a factor. */
@@ -167,22 +179,33 @@ final class SimulatedContainerEngine implements ContainerRuntime {
                 events.accept(new AgentEvent.Failed(order.key(), Stage.PULL, why));
             } else {
                 pulled.add(name);
-                events.accept(new AgentEvent.Pulled(order.key(), Image.digest(name)));
+                mount(
+                        order.key(),
+                        Stage.PULL,
+                        () -> events.accept(new AgentEvent.Pulled(order.key(), Image.digest(name))));
             }
         });
+    }
+
+    private void mount(ContainerKey key, Stage stage, Runnable mounted) {
+        storage.mount(
+                key.taskArn(),
+                mounted,
+                why -> events.accept(new AgentEvent.Failed(
+                        key, stage, "ResourceInitializationError: failed to mount an EBS volume: " + why)));
     }
 
     @Override
     public void create(AgentAction.Create order) {
         String id = ContainerNames.container(order.task(), order.container().name());
         enqueue(new Order(order.key(), Stage.CREATE), 20, () -> {
-            containers.computeIfAbsent(id, _ -> container(order.key(), id, order.container()));
+            containers.computeIfAbsent(id, _ -> container(order.key(), id, order.task(), order.container()));
             events.accept(new AgentEvent.Created(order.key(), id));
         });
     }
 
-    private Container container(ContainerKey key, String id, AcsContainer spec) {
-        return new Container(key, id, spec, images.apply(spec.image()));
+    private Container container(ContainerKey key, String id, AcsTask task, AcsContainer spec) {
+        return new Container(key, id, task, spec, images.apply(spec.image()));
     }
 
     /** Restores the running containers of a task that started before the simulation. */
@@ -190,7 +213,7 @@ final class SimulatedContainerEngine implements ContainerRuntime {
         for (LocalContainer each : task.containers()) {
             RuntimeFacts facts = each.facts();
             if (facts != null && each.exit() == null) {
-                Container container = container(task.key(each), facts.runtimeId(), each.spec());
+                Container container = container(task.key(each), facts.runtimeId(), task.spec(), each.spec());
                 container.running = true;
                 container.facts = facts;
                 containers.put(container.id, container);
@@ -214,7 +237,10 @@ final class SimulatedContainerEngine implements ContainerRuntime {
     public void start(AgentAction.Start order) {
         Container container = containers.get(order.runtimeId());
         long millis = container == null ? 0 : container.image.startMillis();
-        enqueue(new Order(order.key(), Stage.START), millis, () -> started(order));
+        enqueue(
+                new Order(order.key(), Stage.START),
+                millis,
+                () -> mount(order.key(), Stage.START, () -> started(order)));
     }
 
     /** Spends the first half of the time queued, during which the operation can be cancelled. */
@@ -248,6 +274,7 @@ final class SimulatedContainerEngine implements ContainerRuntime {
             container.exit = null;
             container.facts = facts(container);
             listener.runs(container.key, true);
+            storage.containerStarted(container.key, container.task, container.spec);
             runProgram(container);
         }
         RuntimeFacts facts = container.facts;
@@ -306,6 +333,7 @@ final class SimulatedContainerEngine implements ContainerRuntime {
         Exit exit = new Exit(code, reason, host.clock().nowMillis(), began);
         container.exit = exit;
         listener.runs(container.key, false);
+        storage.containerEnded(container.key);
         events.accept(new AgentEvent.Exited(container.key, exit));
     }
 

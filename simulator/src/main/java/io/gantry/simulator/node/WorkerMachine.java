@@ -42,7 +42,9 @@ public final class WorkerMachine {
     private final Lease lease;
     private final MemoryJournal journal;
     private @Nullable Incarnation incarnation;
+    private MachineVolumes storage = MachineVolumes.NONE;
     private boolean retired;
+    private boolean disabled;
     private long silencedUntilMillis = Long.MIN_VALUE;
 
     /** One run of the worker's process, from start to exit. */
@@ -135,9 +137,15 @@ public final class WorkerMachine {
         tasks.forEach(containerEngine::restore);
     }
 
-    /** Starts the worker, unless it runs or the machine was removed. */
+    /** Gives the machine volumes; must be called before it starts. */
+    public void install(MachineVolumes volumes) {
+        storage = volumes;
+        containerEngine.install(volumes);
+    }
+
+    /** Starts the worker, unless it runs, is disabled, or the machine was removed. */
     public void start() {
-        if (incarnation != null || retired) {
+        if (incarnation != null || retired || disabled) {
             return;
         }
         var program = new Program(host, world::bug);
@@ -168,6 +176,7 @@ public final class WorkerMachine {
                         kind.gpus()),
                 new CredentialStore());
         incarnation = new Incarnation(program, logic);
+        storage.workerStarted(logic, program);
         containerEngine.setEventListener(event -> program.act(() -> logic.post(event)));
         program.act(() -> logic.begin(containerEngine.adopt()));
     }
@@ -175,6 +184,30 @@ public final class WorkerMachine {
     /** SIGKILL of the worker; its containers run on. */
     public void kill() {
         end(Program::kill);
+    }
+
+    /** Kills the worker, which starts again only through {@link #enable}. */
+    public void disable() {
+        disabled = true;
+        kill();
+    }
+
+    public void enable() {
+        disabled = false;
+        start();
+    }
+
+    /** Whether the worker has a session, and is not paused. */
+    public boolean isConnected() {
+        Incarnation current = incarnation;
+        return current != null && !current.program().paused() && current.logic().isConnected();
+    }
+
+    /** Runs a task in the worker's process, if there is one. */
+    public void inWorker(Runnable task) {
+        if (incarnation != null) {
+            incarnation.program().act(task);
+        }
     }
 
     /** The machine loses its power: all its containers end. */
@@ -213,6 +246,10 @@ public final class WorkerMachine {
     /** Multiplies the duration of its container engine's operations by a factor. */
     public void slow(double factor) {
         containerEngine.slow(factor);
+    }
+
+    public double slowness() {
+        return containerEngine.slowness();
     }
 
     /** Sets whether its disk is full. */

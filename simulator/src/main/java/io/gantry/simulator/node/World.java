@@ -2,7 +2,10 @@ package io.gantry.simulator.node;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated installation with its machines, network and time. */
@@ -30,14 +34,16 @@ public final class World {
     private final Coroutines coroutines;
     private final SplittableRandom random;
     private final Network network;
-    private final Group group;
+    private final Keyring keyring = Keyring.inMemory();
     private final SimulatedLiveStore liveStore;
     private final NodeContext.Storage storage = NodeContext.Storage.inMemory();
     private final Webhooks hooks;
     private final Observer observer;
     private final Map<String, ControlNode> nodes = new TreeMap<>();
     private final Map<String, WorkerMachine> workers = new TreeMap<>();
+    private Group group;
     private Policy policy;
+    private UnaryOperator<ServiceModule> modules = UnaryOperator.identity();
     private int machines;
     private MachineProvider provider = MachineProvider.NONE;
     private Timing scalingTiming = Timing.FAST;
@@ -53,6 +59,9 @@ public final class World {
 
         /** A control-plane node tells an agent to stop a task, by its id. */
         default void stopRequested(String task) {}
+
+        /** The nodes will start from a backup, with a new log. */
+        default void restored() {}
     }
 
     /**
@@ -105,6 +114,22 @@ public final class World {
     /** Sets the policy of the nodes that start from now on. */
     public void configure(Policy configured) {
         policy = configured;
+    }
+
+    /** Replaces modules of the nodes that start from now on. */
+    public void replaceModules(UnaryOperator<ServiceModule> replacement) {
+        modules = replacement;
+    }
+
+    UnaryOperator<ServiceModule> modules() {
+        return modules;
+    }
+
+    /** Stops all nodes, and gives each a new disk with a backup. */
+    public void restore(State backup) {
+        nodes.values().forEach(node -> node.restore(backup));
+        group = new Group(eventQueue, network, group.ids());
+        observer.restored();
     }
 
     Policy policy() {
@@ -196,7 +221,7 @@ public final class World {
         workers.remove(machine.name());
     }
 
-    Coroutines coroutines() {
+    public Coroutines coroutines() {
         return coroutines;
     }
 
@@ -207,6 +232,11 @@ public final class World {
     /** The object store that all nodes share. */
     NodeContext.Storage storage() {
         return storage;
+    }
+
+    /** The encryption keys, which all nodes have. */
+    Keyring keyring() {
+        return keyring;
     }
 
     Webhooks hooks() {

@@ -1,7 +1,9 @@
 package io.gantry.simulator.time;
 
 import io.gantry.common.time.Waiting;
+import io.gantry.control.kernel.log.LogUnavailable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,10 +42,21 @@ public final class Coroutines implements Waiting {
         return future.get(0, unit);
     }
 
+    @Override
+    public <T> T join(CompletableFuture<T> future) {
+        try {
+            return await(future, 1, TimeUnit.DAYS);
+        } catch (ExecutionException failed) {
+            throw new CompletionException(failed.getCause());
+        } catch (InterruptedException | TimeoutException ended) {
+            throw new CompletionException(new LogUnavailable("the node has stopped"));
+        }
+    }
+
     /** One blocking task and its thread. */
     private final class Coroutine {
         private final Program program;
-        private final Thread simulation = Thread.currentThread();
+        private Thread simulation = Thread.currentThread();
         private final Thread thread;
         private final Runnable end = this::end;
         private boolean begun;
@@ -98,6 +111,7 @@ public final class Coroutines implements Waiting {
         void advance() {
             Coroutine before = running;
             running = this;
+            simulation = Thread.currentThread();
             hasControl = true;
             if (begun) {
                 LockSupport.unpark(thread);

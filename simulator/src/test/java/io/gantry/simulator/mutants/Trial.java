@@ -8,6 +8,7 @@ import io.gantry.simulator.Plan;
 import io.gantry.simulator.Scenario;
 import io.gantry.simulator.Simulation;
 import io.gantry.simulator.autoscaling.ScalingSimulation;
+import io.gantry.simulator.blob.NodeReplacementSimulation;
 import io.gantry.simulator.fault.Fault;
 import io.gantry.simulator.fault.FaultKind;
 import io.gantry.simulator.volume.SharedVolumeSimulation;
@@ -31,6 +32,9 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     /** Names the runs of {@link SharedVolumeSimulation}. */
     private static final String VOLUMES = "VOLUMES";
 
+    /** Names the runs of {@link NodeReplacementSimulation}. */
+    private static final String REPLACED_NODES = "REPLACED_NODES";
+
     private final String runs;
     private final Plan.@Nullable Shape shape;
 
@@ -52,17 +56,22 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
             String[] pair = words[i].split("=", 2);
             numbers.put(pair[0], Integer.valueOf(pair[1]));
         }
-        kinds = words[0].contains("+")
-                ? Stream.of(words[0].split("\\+")).map(FaultKind::valueOf).toList()
+        String[] named = words[0].split("\\+", -1);
+        boolean ofServers = named[0].equals(Scenario.RECOVERY.name());
+        kinds = named.length > 1
+                ? Stream.of(named)
+                        .skip(ofServers ? 1 : 0)
+                        .map(FaultKind::valueOf)
+                        .toList()
                 : List.of();
         stride = numbers.getOrDefault("stride", 1);
         policy = numbers.containsKey("lost")
                 ? new Policy(Policy.DEFAULT.stoppedTaskRetentionMillis(), 5_000, numbers.get("lost") * 1_000L, false)
                 : Policy.DEFAULT;
-        shape = runs.equals(AUTOSCALING) || runs.equals(VOLUMES)
+        shape = List.of(AUTOSCALING, VOLUMES, REPLACED_NODES).contains(runs)
                 ? null
                 : new Plan.Shape(
-                        kinds.isEmpty() ? Scenario.valueOf(words[0]) : Scenario.ZONE_LOSS,
+                        kinds.isEmpty() || ofServers ? Scenario.valueOf(named[0]) : Scenario.ZONE_LOSS,
                         numbers.getOrDefault("nodes", 3),
                         numbers.getOrDefault("workers", 6),
                         numbers.getOrDefault("users", 6),
@@ -75,6 +84,11 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
         if (runs.equals(VOLUMES)) {
             return Map.entry(
                     SharedVolumeSimulation.LENGTH, describe(catchThrowable(new SharedVolumeSimulation(seed)::run)));
+        }
+        if (runs.equals(REPLACED_NODES)) {
+            return Map.entry(
+                    NodeReplacementSimulation.LENGTH,
+                    describe(catchThrowable(new NodeReplacementSimulation(seed)::run)));
         }
         if (shape == null) {
             return Map.entry(ScalingSimulation.LENGTH, describe(catchThrowable(new ScalingSimulation(seed)::run)));
