@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -22,6 +23,7 @@ import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.LimitExceededException;
 import software.amazon.awssdk.services.ecs.model.Resource;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.ParameterLimitExceededException;
 
@@ -118,7 +120,9 @@ class QuotasTest {
         setQuotas(Map.of("s3.objects", 1));
 
         var response = s3.deleteObjects(r -> r.bucket("state")
-                .delete(d -> d.objects(o -> o.key("missing"), o -> o.key("lock"), o -> o.key("lock"))));
+                .delete(d -> d.objects(Stream.of("missing", "lock", "lock")
+                        .map(key -> ObjectIdentifier.builder().key(key).build())
+                        .toList())));
 
         assertThat(response.errors()).isEmpty();
         assertThat(response.deleted())

@@ -58,7 +58,7 @@ public final class RedundancyCall implements OperatorCall {
                     .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                     .join()
                     .result();
-            forget(shared);
+            forgetResult();
             return result;
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof TimeoutException) {
@@ -85,8 +85,8 @@ public final class RedundancyCall implements OperatorCall {
         return next;
     }
 
-    private synchronized void forget(CompletableFuture<Count> delivered) {
-        if (delivered.equals(count)) {
+    private synchronized void forgetResult() {
+        if (count != null && count.isDone()) {
             count = null;
         }
     }

@@ -14,6 +14,7 @@ import io.gantry.control.services.logs.controller.LogMaintenance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -58,6 +59,11 @@ class InsightsQueriesTest {
         @Override
         public List<String> list(String prefix) throws IOException {
             return blobs.list(prefix);
+        }
+
+        @Override
+        public Map<String, Long> sizes() throws IOException {
+            return blobs.sizes();
         }
 
         @Override

@@ -32,11 +32,11 @@ public final class ExecTransport implements ProbeTransport {
 
     @Override
     public CompletableFuture<Report> probe(AccountRegion region, Task task, @Nullable Update update, Duration timeout) {
-        return CompletableFuture.supplyAsync(
-                        () -> sessions.computeIfAbsent(task.id(), _ -> open(region, task))
+        return CompletableFuture.completedFuture(task)
+                .thenComposeAsync(
+                        _ -> sessions.computeIfAbsent(task.id(), _ -> open(region, task))
                                 .probe(update, timeout),
-                        timers::run)
-                .thenCompose(report -> report);
+                        timers::run);
     }
 
     private ProbeSession open(AccountRegion region, Task task) {
