@@ -2,6 +2,7 @@ package io.gantry.simulator.engine;
 
 import io.gantry.common.check.Check;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,9 @@ final class PostgresContainer extends EngineContainer {
     /** The configuration that the engine has read. */
     private @Nullable Desired settings;
 
-    private @Nullable Sender sender;
+    /** By the name of the standby. One that was replaced can still be connected. */
+    private final Map<String, Sender> senders = new HashMap<>();
+
     private long markedPosition = Long.MAX_VALUE;
     private int rewindAttempts;
     private boolean outdated;
@@ -39,7 +42,7 @@ final class PostgresContainer extends EngineContainer {
     }
 
     /** A row of {@code pg_stat_replication}. */
-    private record Sender(PostgresContainer standby, String name, long flushed, long heardNanos) {}
+    private record Sender(PostgresContainer standby, long flushed, long heardNanos) {}
 
     PostgresContainer(Engines engines, Placement placement, DataVolume volume) {
         super(engines, placement, volume);
@@ -187,7 +190,7 @@ final class PostgresContainer extends EngineContainer {
             volume.head = sent;
             progressNanos = engines.nowNanos();
             boolean begins = primary.sender(read.standbyName()) == null;
-            primary.sender = new Sender(this, read.standbyName(), sent.position(), progressNanos);
+            primary.senders.put(read.standbyName(), new Sender(this, sent.position(), progressNanos));
             if (begins) {
                 engines.copyStep(this, primary, "STREAMING");
             }
@@ -195,12 +198,8 @@ final class PostgresContainer extends EngineContainer {
     }
 
     private @Nullable Sender sender(String name) {
-        Sender known = sender;
-        return known != null
-                        && known.name().equals(name)
-                        && engines.nowNanos() - known.heardNanos() < SENDER_TIMEOUT_NANOS
-                ? known
-                : null;
+        Sender known = senders.get(name);
+        return known != null && engines.nowNanos() - known.heardNanos() < SENDER_TIMEOUT_NANOS ? known : null;
     }
 
     @Override
@@ -270,7 +269,7 @@ final class PostgresContainer extends EngineContainer {
     @Override
     void kill() {
         phase = Phase.STOPPED;
-        sender = null;
+        senders.clear();
     }
 
     @Override
@@ -292,7 +291,7 @@ final class PostgresContainer extends EngineContainer {
             Sender row = sender(desired.standbyName());
             Desired read = settings;
             if (row != null && read != null) {
-                boolean waitedFor = read.synchronous() && read.standbyName().equals(row.name());
+                boolean waitedFor = read.synchronous() && read.standbyName().equals(desired.standbyName());
                 report.put("streaming", "true");
                 report.put("synchronized", Boolean.toString(waitedFor && row.flushed() >= markedPosition));
             }
