@@ -45,7 +45,8 @@ final class WorkerKeyCommands {
         @Option(
                 names = "--instance",
                 paramLabel = "ID",
-                description = "ARN or id of an already registered worker; replaces its previous key")
+                description =
+                        "ARN or id of a registered worker, or of one that a restore has lost; replaces its previous key")
         private String instance = "";
 
         @Option(names = "--other-accounts", description = "allow the worker to run Fargate tasks of other accounts")

@@ -3,6 +3,7 @@ package io.gantry.launcher.local;
 import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
+import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.client.WorkerKeys;
@@ -106,13 +107,13 @@ final class WorkerIdentities {
         Remote remote = session.remote().in(settings.text("REGION", session.region()));
         String instance =
                 registeredArn(settings.path("DATA_DIR", layout.data(worker)).resolve("journal"), cluster);
-        if (!instance.isEmpty() && !remote.reader().workerArns(cluster).contains(instance)) {
-            instance = "";
-        }
         // The settings of these workers are the operator's, so they may name other accounts.
-        return HEADER
-                + new WorkerKeys(remote.api())
-                        .create(new WorkerKeys.Request(worker.name(), "", cluster, instance, true));
+        var keys = new WorkerKeys(remote.api());
+        try {
+            return HEADER + keys.create(new WorkerKeys.Request(worker.name(), "", cluster, instance, true));
+        } catch (ApiClient.RefusedException deregistered) {
+            return HEADER + keys.create(new WorkerKeys.Request(worker.name(), "", cluster, "", true));
+        }
     }
 
     private static String registeredArn(Path directory, String cluster) {

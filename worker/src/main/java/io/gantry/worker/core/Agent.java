@@ -88,7 +88,8 @@ public final class Agent {
             }
             // An order that the task has already carried out means that the control plane has lost its report.
             if (known.settled()) {
-                return finish(state, known.unreported(TaskStatus.RUNNING));
+                boolean ran = known.containers().stream().allMatch(LocalContainer::startedOnce);
+                return finish(state, known.unreported(ran ? TaskStatus.RUNNING : TaskStatus.PENDING));
             }
             if (stop) {
                 return finish(state, known.stopping(null));

@@ -28,7 +28,7 @@ public final class ControlPlaneSession {
 
     private static final String DEFAULT_CLUSTER = "default";
     private static final String FORGOTTEN_ADVICE =
-            "if the control plane was restored from a backup that is older than this worker, give it a key from \"gantry workers create-key\"; to make it a new worker, stop it and empty its data directory, which deletes its volumes";
+            "%s: %s (if the control plane was restored from a backup that is older than this worker, give it a key from \"gantry workers create-key NAME --instance %s\"; to make it a new worker, stop it and empty its data directory, which deletes its volumes)";
 
     private final SessionParts parts;
     private final AcsChannel acs;
@@ -161,7 +161,8 @@ public final class ControlPlaneSession {
                 }
                 String why = parts.tasks().containerInstanceArn() == null
                         ? code + ": " + message
-                        : "%s: %s (%s)".formatted(code, message, FORGOTTEN_ADVICE);
+                        : FORGOTTEN_ADVICE.formatted(
+                                code, message, parts.tasks().containerInstanceArn());
                 again(why);
             }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);

@@ -31,6 +31,22 @@ final class AwsvpcReportsTest {
     }
 
     @Test
+    void aTaskThatNeverRanIsNotReportedAsRunningWhenItsReportIsLost() {
+        AcsTask wanted = AcsTask.run(Scenario.arn("t"), "web", "1")
+                .networkMode("awsvpc")
+                .containers(List.of(Scenario.container("web").build()))
+                .build();
+        scenario.assign(wanted).acknowledge("t").assign(AcsTask.stop(wanted.arn()));
+        scenario.cancelled("t", "web", AgentEvent.Stage.PULL).acknowledge("t");
+
+        scenario.assign(wanted);
+
+        assertThat(scenario.reports())
+                .extracting(report -> report.status().name())
+                .containsExactly("PENDING", "STOPPED", "STOPPED");
+    }
+
+    @Test
     void anImageFallbackIsReportedOnceAfterTheContainersOwnEntry() {
         scenario.assign(Scenario.task("t", Scenario.container("web").build()));
         scenario.take(new AgentEvent.Pulled(Scenario.key("t", "web"), null, ImageFallback.LOCAL));

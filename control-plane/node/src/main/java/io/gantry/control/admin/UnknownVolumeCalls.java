@@ -55,6 +55,10 @@ public record UnknownVolumeCalls(Replica replica, CommandLog commands) {
         State root = Subjects.fresh(replica).state();
         UnknownCopies.Found found = find(root, request);
         AccountRegion home = Check.present(root.realm(), "realm").home();
+        if (found.encrypted() && found.region() == null && !request.has("account")) {
+            throw OperatorRefused.invalid(
+                    "The volume is encrypted, and opens only in the account and region that made it. Name both with --account and --region.");
+        }
         String account = request.path("account").asString(home.account());
         String named = request.path("region").asString(home.region());
         if (!AccountRegion.isAccount(account) || !AccountRegion.isRegion(named)) {

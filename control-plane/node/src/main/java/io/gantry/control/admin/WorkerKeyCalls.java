@@ -13,7 +13,9 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.operator.SensitiveCall;
+import io.gantry.control.services.ecs.core.command.InventoryCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -73,6 +75,9 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
             throw OperatorRefused.invalid("A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
         }
         State state = Subjects.fresh(replica).state();
+        if (instance != null && UnverifiedWorker.mayBeLost(state, instance)) {
+            submit(state, region, new InventoryCommand.ExpectWorker(instance));
+        }
         AccessKey key = AccessKeys.generate(random);
         submit(state, region, new WorkerKeyCommand.Create(key, name, cluster, otherAccounts, instance));
         return key;

@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.IdSource;
+import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.volume.VolumeKey;
+import io.gantry.common.wire.Identity;
 import io.gantry.control.TestNode;
 import io.gantry.control.admin.UnknownVolumeCalls;
+import io.gantry.control.admin.WorkerKeyCalls;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ecs.agent.FakeVolumeWorker;
+import io.gantry.control.services.ecs.core.command.EcsReply;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -275,6 +283,32 @@ final class RestoredVolumesTest extends EbsFixture {
 
         assertThat(later).contains(Long.toHexString(ahead));
         assertThat(register(restoredEcs, later)).isEqualTo(later);
+    }
+
+    @Test
+    void onlyAKeyThatWasMadeForItLetsSuchAWorkerReturn() {
+        State backup = backUp();
+        String arn = register(ecs, null);
+        var id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
+        restore(backup);
+        var registration = new InstanceCommand.RegisterWorker(
+                id, true, "default", Map.of(), List.of(), new Resources(1, 1), List.of(), null, List.of());
+
+        assertThat(restored.submit(new WorkerKeyCommand.Register(createKey(""), registration)))
+                .isInstanceOf(Reply.Refused.class);
+        assertThat(restored.submit(new WorkerKeyCommand.Register(createKey(id.toString()), registration)))
+                .isEqualTo(new EcsReply.WorkerRegistered(id));
+    }
+
+    private String createKey(String instance) {
+        return new WorkerKeyCalls(restored.log, restored.log, restored.context.random())
+                .byName()
+                .get("create-worker-key")
+                .answer(
+                        JsonNodeFactory.instance.objectNode().put("name", "w").put("instance", instance),
+                        Identity.ANONYMOUS)
+                .path("id")
+                .asString();
     }
 
     @Test

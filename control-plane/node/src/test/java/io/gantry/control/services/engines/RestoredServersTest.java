@@ -48,6 +48,7 @@ final class RestoredServersTest {
     private final FakeVolumeWorker second;
     private final State backup;
     private int ports;
+    private boolean firstIsSilent;
 
     RestoredServersTest() {
         node.probes = this::probe;
@@ -110,11 +111,16 @@ final class RestoredServersTest {
             return CompletableFuture.failedFuture(new IOException("not connected"));
         }
         int member = Integer.parseInt(task.group().substring(task.group().lastIndexOf('-') + 1));
+        if (firstIsSilent && member == 1) {
+            return CompletableFuture.failedFuture(new IOException("no answer"));
+        }
         if (update != null) {
             accepted.merge(member, update.stamp(), BinaryOperator.maxBy(String::compareTo));
         }
         String stamp = accepted.getOrDefault(member, "");
-        String role = stamp.endsWith("-" + member) ? "ready=true streaming=true synchronized=true" : "following=true";
+        String role = stamp.endsWith("-" + member)
+                ? "ready=true streaming=%s synchronized=%1$s".formatted(!firstIsSilent)
+                : "following=true";
         return CompletableFuture.completedFuture(
                 Report.parse("has_data=true received=%s accepted=%1$s configured=%1$s %s"
                         .formatted(stamp, role)
@@ -126,6 +132,13 @@ final class RestoredServersTest {
         pass();
         forceFailover();
         assertThat(server().primary().worker().id()).isEqualTo(second.id);
+    }
+
+    /** The first member is silent meanwhile, so it neither hears of it nor follows the new primary. */
+    private void failOverUnnoticed() {
+        firstIsSilent = true;
+        pass();
+        firstIsSilent = false;
     }
 
     private void forceFailover() {
@@ -173,8 +186,7 @@ final class RestoredServersTest {
         rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
         pass();
         String missed = accepted.get(1);
-        forceFailover();
-        accepted.put(1, missed);
+        failOverUnnoticed();
 
         restore(backup, first);
         node.time.advance(Duration.ofHours(1));
@@ -185,6 +197,23 @@ final class RestoredServersTest {
         second.connectTo(node);
         pass();
         assertThat(server().primary().worker().id()).isEqualTo(second.id);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
+    void aFormerPrimaryWhoseStandbyIsOnNoKnownWorkerWaitsForItsUser() {
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        String missed = accepted.get(1);
+        failOverUnnoticed();
+        restore(backup, first);
+
+        deregister(second);
+
+        assertThat(accepted.get(1)).isEqualTo(missed);
+        assertThat(message()).contains("may have taken over", "--force-failover");
+        forceFailover();
+        assertThat(accepted.get(1)).isGreaterThan(missed).endsWith("-1");
         assertThat(database().dbInstanceStatus()).isEqualTo("available");
     }
 
@@ -273,7 +302,9 @@ final class RestoredServersTest {
 
     @Test
     void aBackupFromTheMiddleOfAnEarlierRestoreStillFindsThePrimary() {
-        addStandbyAndFailOver();
+        rds().modifyDBInstance(r -> r.dbInstanceIdentifier("shop").multiAZ(true).applyImmediately(true));
+        pass();
+        failOverUnnoticed();
         restore(backup);
         second.connectTo(node);
         State middle =
@@ -328,7 +359,8 @@ final class RestoredServersTest {
                 0,
                 0);
 
-        Roles next = new Verification(server(), seen).next().roles();
+        Roles next =
+                new Verification(server(), seen).next(node.time.nowMillis()).roles();
 
         assertThat(next.standby()).isEqualTo(2);
         assertThat(server().member(next.primary()).isLost(0)).isTrue();

@@ -26,6 +26,7 @@ import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -204,6 +205,24 @@ final class QueueServerTest {
         pass(60);
         assertThat(server().spec().id()).isNotEqualTo(id);
         assertThat(tasksOn(second)).hasSize(1);
+    }
+
+    @Test
+    void theQueuesWaitForADiskThatIsNotMounted() {
+        String id = server().spec().id();
+        var data = Map.copyOf(first.disk);
+        first.crash();
+        first.disk.clear();
+        first.connect();
+        pass(3_600);
+        assertThat(server().server().status().message())
+                .contains("no longer has its volume", "deregister-container-instance");
+
+        first.disk.putAll(data);
+        first.report();
+        pass(120);
+        assertThat(server().spec().id()).isEqualTo(id);
+        assertThat(tasksOn(first)).hasSize(1);
     }
 
     @Test

@@ -13,6 +13,9 @@ public record LostHistory(long fromMillis, long toMillis) {
     public static final Table<Long, LostHistory> TABLE =
             Table.of("history.lost", LostHistory.class, LostHistory::fromMillis, Table.Scope.INSTALLATION);
 
+    /** How long workers take to return after a restore. */
+    private static final long RESTORE_MILLIS = 600_000;
+
     /** Records a period, unless another account or region has. */
     public record Begin(long fromMillis) implements Command {}
 
@@ -45,6 +48,11 @@ public record LostHistory(long fromMillis, long toMillis) {
     /** The time of the last command before the latest loss; 0 if there has been none. */
     public static long lastBeginMillis(View view) {
         return view.get(TABLE).values().mapToLong(LostHistory::fromMillis).max().orElse(0);
+    }
+
+    /** Whether a time is at most ten minutes after the installation last ran again. */
+    public static boolean isNearRestore(View view, long millis) {
+        return view.get(TABLE).values().anyMatch(period -> millis - RESTORE_MILLIS <= period.toMillis);
     }
 
     private static Reply begin(Tx tx, Begin begin) {

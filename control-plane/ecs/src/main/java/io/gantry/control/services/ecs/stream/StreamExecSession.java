@@ -42,6 +42,13 @@ final class StreamExecSession implements ExecSession {
         return session;
     }
 
+    /** A session whose calls all fail. */
+    static ExecSession ended() {
+        var session = new StreamExecSession();
+        session.close();
+        return session;
+    }
+
     private void listen(Peer peer) {
         WebSocket socket = peer.socket();
         if (socket.isClosed()) {

@@ -51,8 +51,12 @@ public final class TaskCommands {
 
     /** Starts a command that keeps running; returns at once. */
     public ExecSession session(AccountRegion region, Task task, List<String> command) {
-        return StreamExecSession.open(() -> Objects.requireNonNull(streams, "The node is starting.")
-                .call(streamRequest(StreamRequest.Kind.EXEC, task, command, null), region));
+        Streams bound = streams;
+        if (bound == null) {
+            return StreamExecSession.ended();
+        }
+        return StreamExecSession.open(
+                () -> bound.call(streamRequest(StreamRequest.Kind.EXEC, task, command, null), region));
     }
 
     /** The last lines that the container has written. */

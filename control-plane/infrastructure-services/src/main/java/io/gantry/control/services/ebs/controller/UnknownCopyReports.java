@@ -41,16 +41,12 @@ final class UnknownCopyReports {
                 found.add(found(key, status, status.local()));
             }
         }
-        List<VolumeCopy.Key> absent = EbsState.copiesOn(state, worker)
-                .filter(copy -> copy.role() == VolumeCopy.Role.ABANDONED && copy.pool() == null)
-                .map(VolumeCopy::key)
-                .filter(key -> !reported.contains(key))
-                .toList();
+
         boolean known = UnknownCopies.on(state, worker)
                 .map(UnknownCopies.UnknownCopy::key)
                 .collect(Collectors.toSet())
                 .equals(found.stream().map(UnknownCopies.Found::key).collect(Collectors.toSet()));
-        return known && absent.isEmpty() ? null : new UnknownCopies.Report(worker, found, absent);
+        return known ? null : new UnknownCopies.Report(worker, found);
     }
 
     private static UnknownCopies.Found found(VolumeCopy.Key key, VolumeStatus status, VolumeStatus.Local local) {

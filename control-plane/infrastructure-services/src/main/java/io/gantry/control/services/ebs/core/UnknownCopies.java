@@ -47,14 +47,13 @@ public final class UnknownCopies {
         }
     }
 
-    /**
-     * Replaces the unknown copies of a worker.
-     *
-     * @param absent abandoned copies that the worker does not have
-     */
-    public record Report(WorkerId worker, List<Found> copies, List<VolumeCopy.Key> absent) implements Command {}
+    /** Replaces the unknown copies of a worker. */
+    public record Report(WorkerId worker, List<Found> copies) implements Command {}
 
-    /** Makes a copy the current one of its volume, which is created with these tags if it does not exist. */
+    /**
+     * Makes a copy the current one of its volume, which is created with these tags if it does not exist. The copy that
+     * it displaces becomes an unknown one.
+     */
     public record Adopt(VolumeCopy.Key copy, Map<String, String> tags) implements Command {}
 
     /** Has the worker delete a copy. */
@@ -109,12 +108,7 @@ public final class UnknownCopies {
                 tx.put(TABLE, new UnknownCopy(found, tx.nowMillis()));
             }
         }
-        for (VolumeCopy.Key key : report.absent()) {
-            VolumeCopy copy = tx.get(COPIES, key);
-            if (copy != null && copy.role() == Role.ABANDONED) {
-                tx.remove(COPIES, key);
-            }
-        }
+
         return Reply.DONE;
     }
 
@@ -140,6 +134,7 @@ public final class UnknownCopies {
                 Objects.requireNonNullElse(volume.data().fileSystem(), ASSUMED_FILE_SYSTEM),
                 null,
                 Stream.concat(former.stream().map(VolumeCopy::key), Stream.of(key))
+                        .distinct()
                         .toList(),
                 found.sizeGib(),
                 found.encrypted(),
@@ -154,9 +149,13 @@ public final class UnknownCopies {
         if (reply instanceof Reply.Rejection) {
             return reply;
         }
-        former.stream()
-                .filter(copy -> copy.role() != Role.DELETING)
-                .forEach(copy -> tx.put(COPIES, copy.as(Role.ABANDONED)));
+        for (VolumeCopy copy : former) {
+            if (copy.role() == Role.CURRENT && copy.pool() == null) {
+                tx.remove(COPIES, copy.key());
+            } else if (copy.role() != Role.DELETING) {
+                tx.put(COPIES, copy.as(Role.ABANDONED));
+            }
+        }
         replace(tx, key, sizeGib, Role.CURRENT);
         return Reply.DONE;
     }

@@ -28,6 +28,25 @@ public record Server(Roles roles, long revision, String told, boolean initialize
         public static final Status NEW = new Status("", null, null, false, false);
     }
 
+    /** The revision of a stamp under which commits wait for a standby is a multiple of this, and no other is. */
+    private static final int SYNCHRONOUS_STEP = 64;
+
+    /**
+     * The revision of the next stamp. The time keeps those of a restored control plane apart from those that it has
+     * lost.
+     */
+    public long nextRevision(long nowMillis) {
+        long next = Math.max(revision + 1, nowMillis);
+        if (roles.replication() != Roles.Replication.ASYNCHRONOUS) {
+            return Math.ceilDiv(next, SYNCHRONOUS_STEP) * SYNCHRONOUS_STEP;
+        }
+        return isSynchronous(next) ? next + 1 : next;
+    }
+
+    static boolean isSynchronous(long revision) {
+        return revision % SYNCHRONOUS_STEP == 0;
+    }
+
     /** Orders what members are told, as text. A member ignores all but the highest stamp. */
     public String stamp() {
         return String.format(Locale.ROOT, "%09d-%015d-%d", roles.epoch(), revision, roles.primary());

@@ -99,19 +99,34 @@ public record ServerCopy(State state, String serverId, int number) {
 
     /** Whether its data is gone, or its worker has been lost since before a time. */
     public boolean isLost(long beforeMillis) {
-        EbsVolume volume = volume();
         Worker worker = worker();
-        return volume == null
-                || volume.data().status() == EbsVolume.Status.MISSING
+        return volume() == null
+                || isMissing()
                 || isDeregistered()
                 || (worker != null && !isShared() && worker.lost() && worker.lostAtMillis() <= beforeMillis);
     }
 
     /** Whether its worker was deregistered, or no longer has its data, and no final snapshot has that. */
+    public boolean isUnusable() {
+        return (isDeregistered() || isMissing()) && !hasFinalSnapshot();
+    }
+
+    /**
+     * Whether it is unusable for good. A missing volume may be on a disk that is not mounted, but one that a restore
+     * finds missing was deleted or moved in the lost history.
+     */
     public boolean isGone() {
         EbsVolume volume = volume();
-        return (isDeregistered() || (volume != null && volume.data().status() == EbsVolume.Status.MISSING))
-                && !hasFinalSnapshot();
+        return isUnusable()
+                && (isDeregistered()
+                        || (volume != null
+                                && !volume.attached()
+                                && LostHistory.isNearRestore(state, volume.use().sinceMillis())));
+    }
+
+    private boolean isMissing() {
+        EbsVolume volume = volume();
+        return volume != null && volume.data().status() == EbsVolume.Status.MISSING;
     }
 
     /** Whether a snapshot has all of its data. */
@@ -133,7 +148,8 @@ public record ServerCopy(State state, String serverId, int number) {
     static Stream<VolumeCopy.Key> unknownCopies(State state, String serverId) {
         Resource<Server> row = EngineState.SERVERS.find(state, serverId);
         long changedAtMillis = row == null ? Long.MAX_VALUE : row.model().revision();
-        return UnknownCopies.foundAfter(state, Math.min(LostHistory.lastBeginMillis(state), changedAtMillis));
+        return UnknownCopies.foundAfter(state, Math.min(LostHistory.lastBeginMillis(state), changedAtMillis))
+                .filter(key -> ClusterState.of(state).workers().get(key.worker()) != null);
     }
 
     private boolean isDeregistered() {
@@ -169,7 +185,7 @@ public record ServerCopy(State state, String serverId, int number) {
             return problem;
         }
         if (worker != null && !worker.connected()) {
-            return "Its data is on the worker %s,  which is not connected.".formatted(worker.id());
+            return "Its data is on the worker %s, which is not connected.".formatted(worker.id());
         }
         if (service == null || (task != null && task.last() == Task.Status.RUNNING)) {
             return null;

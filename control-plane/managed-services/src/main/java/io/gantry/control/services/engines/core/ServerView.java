@@ -51,7 +51,7 @@ public record ServerView(State state, ServerSpec spec) {
 
     /** Whether its standby has had a volume on a worker, and that is not gone. */
     public boolean hasStandbyCopy() {
-        return !standby().isEmpty() && !standby().isGone();
+        return !standby().isEmpty() && !standby().isUnusable();
     }
 
     /** Whether the server has reached its spec. */

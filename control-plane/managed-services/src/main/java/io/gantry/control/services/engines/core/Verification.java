@@ -1,5 +1,6 @@
 package io.gantry.control.services.engines.core;
 
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -31,7 +32,7 @@ public record Verification(ServerView view, Observation seen) {
     }
 
     /** The server with its unknown members, and verified once all that can answer have. */
-    public Server next() {
+    public Server next(long nowMillis) {
         Server server = view.server();
         Roles roles = server.roles();
         List<Integer> unknown = unknownMembers();
@@ -39,6 +40,13 @@ public record Verification(ServerView view, Observation seen) {
             return server.with(roles.withCandidates(unknown));
         }
         if (awaitedWorker().isPresent() || awaitedMember().isPresent()) {
+            return server;
+        }
+        // The queues have no command for it, so they wait only for a while.
+        if (lacksStandby()
+                && (view.spec().holdsQueues()
+                        ? LostHistory.isNearRestore(view.state(), nowMillis)
+                        : view.spec().intent().failovers() <= server.failovers())) {
             return server;
         }
         return newerStamp()
@@ -69,6 +77,21 @@ public record Verification(ServerView view, Observation seen) {
                         ? member.unknownCopy().isPresent()
                         : !member.isEmpty() && !member.isLost(0))
                 .findFirst();
+    }
+
+    /**
+     * Whether the newest stamp had a standby that could take over, and only the primary has it. That standby may be on
+     * a worker that the state does not know, and may have been promoted.
+     */
+    public boolean lacksStandby() {
+        return !view.spec().isCache()
+                && newerStamp()
+                        .filter(stamp -> Server.isSynchronous(Long.parseLong(stamp.group(2))))
+                        .filter(stamp -> roles().members().stream()
+                                .filter(member -> accepted(member).equals(stamp.group()))
+                                .toList()
+                                .equals(List.of(Integer.parseInt(stamp.group(3)))))
+                        .isPresent();
     }
 
     private Roles roles() {

@@ -12,6 +12,7 @@ import io.gantry.control.services.engines.core.Verification;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a server without a primary waits for, and names a command that works in that state. */
@@ -30,7 +31,22 @@ record RecoveryAdvice(ServerView view, Observation seen) {
                                 (waits + "for a copy of the data. " + Objects.requireNonNullElse(member.obstacle(), ""))
                                                 .strip()
                                         + ifGone(member)))
-                .orElse(waits + "for the copies of the data.");
+                .orElseGet(() -> waits
+                        + (verification.lacksStandby()
+                                ? "for a standby, which may have taken over on a worker that it does not know. "
+                                        + ifNoSuchWorker()
+                                : "for the copies of the data."));
+    }
+
+    private String ifNoSuchWorker() {
+        return "Give that worker a new key. "
+                + (view.spec().holdsQueues()
+                        ? "Otherwise the queues go on within ten minutes."
+                        : "If there is none, run \"%s\".".formatted(forcedFailover()));
+    }
+
+    private String forcedFailover() {
+        return "aws rds reboot-db-instance --db-instance-identifier %s --force-failover".formatted(instance());
     }
 
     /** Why the primary does not run; null if nothing is known. */
@@ -43,9 +59,20 @@ record RecoveryAdvice(ServerView view, Observation seen) {
             String obstacle = primary.obstacle();
             return obstacle == null ? null : obstacle + ifGone(primary);
         }
+        Worker lacking = Stream.of(primary, view.standby())
+                .filter(member -> member.isUnusable() && !member.isGone())
+                .flatMap(member -> Stream.ofNullable(member.worker()))
+                .findFirst()
+                .orElse(null);
+        if (lacking != null && view.spec().holdsQueues()) {
+            return "The worker %s no longer has its volume. If that disk does not return, run \"%s\"."
+                    .formatted(lacking.id(), deregistration(lacking));
+        }
         return (primary.volume() == null
                         ? "Its primary is on a worker that the restored control plane does not know. If that worker still exists, give it a new key, and it serves again. "
-                        : "The data of its primary is gone. ")
+                        : primary.isGone()
+                                ? "The data of its primary is gone. "
+                                : "Its worker no longer has the volume of its primary. First check that its disk is mounted. ")
                 + withoutPrimary();
     }
 
@@ -61,7 +88,7 @@ record RecoveryAdvice(ServerView view, Observation seen) {
     boolean needsRestore() {
         return !view.spec().isCache()
                 && !view.spec().holdsQueues()
-                && view.primary().isGone()
+                && view.primary().isUnusable()
                 && (!view.hasStandbyCopy() || seen.standby().lacksData());
     }
 
@@ -74,8 +101,8 @@ record RecoveryAdvice(ServerView view, Observation seen) {
             }
             return view.spec().holdsQueues()
                     ? "Its standby takes over within ten minutes."
-                    : "To go on with its standby, which may lack the last commits, run \"aws rds reboot-db-instance --db-instance-identifier %s --force-failover\"."
-                            .formatted(instance());
+                    : "To go on with its standby, which may lack the last commits, run \"%s\"."
+                            .formatted(forcedFailover());
         }
         if (view.spec().holdsQueues()) {
             return "The queues start empty within ten minutes.";
@@ -117,18 +144,20 @@ record RecoveryAdvice(ServerView view, Observation seen) {
     }
 
     private String ifGone(Worker worker) {
-        if (worker.connected()) {
-            return "";
-        }
+        return worker.connected()
+                ? ""
+                : " If that worker is gone for good, run \"%s\".".formatted(deregistration(worker));
+    }
+
+    private String deregistration(Worker worker) {
         boolean hasKey = view.state()
                 .get(WorkerKey.TABLE)
                 .values()
                 .anyMatch(key -> worker.id().equals(key.instance()));
-        String command = hasKey
+        return hasKey
                 ? "gantry workers revoke " + worker.id()
                 : "aws ecs deregister-container-instance --force %s--container-instance %s"
                         .formatted(
                                 FargatePool.isProxy(worker) ? "" : "--cluster " + worker.cluster() + ' ', worker.id());
-        return " If that worker is gone for good, run \"%s\".".formatted(command);
     }
 }

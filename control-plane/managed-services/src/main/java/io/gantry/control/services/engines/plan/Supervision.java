@@ -50,11 +50,9 @@ public final class Supervision {
         String told = DesiredState.digest(view, next, nowMillis);
         // While the roles are unverified, the stamp shows which members know more than the state.
         if (!told.equals(next.told()) && next.roles().replication() != Replication.UNVERIFIED) {
-            // The time keeps the stamps of a restored control plane apart from those that it has
-            // lost.
             next = new Server(
                     next.roles(),
-                    Math.max(next.revision() + 1, nowMillis),
+                    next.nextRevision(nowMillis),
                     told,
                     next.initialized(),
                     next.failovers(),
@@ -88,7 +86,7 @@ public final class Supervision {
         Roles roles = server.roles();
         var verification = new Verification(view, seen);
         if (roles.replication() == Replication.UNVERIFIED) {
-            return verification.next();
+            return verification.next(nowMillis);
         }
         if (verification.hasNewerStamp()) {
             return server.with(roles.with(Replication.UNVERIFIED));

@@ -365,9 +365,10 @@ record DatabaseApi(
         return server.server().roles().replication() == Roles.Replication.IN_SYNC || canRescue(server);
     }
 
-    /** After a restore, an instance that is not MultiAZ can have a standby too. */
+    /** After a restore, an instance that is not MultiAZ can have a standby too, or wait for one. */
     private static boolean canRescue(ServerView server) {
-        return server.primary().isLost(0) && server.hasStandbyCopy();
+        return (server.primary().isLost(0) && server.hasStandbyCopy())
+                || server.server().roles().replication() == Roles.Replication.UNVERIFIED;
     }
 
     /** A deletion that waits for its final snapshot can be repeated without one. */

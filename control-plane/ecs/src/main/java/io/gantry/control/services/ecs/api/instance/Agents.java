@@ -53,8 +53,7 @@ public final class Agents {
     }
 
     public RegisterContainerInstanceResponse register(AgentModel.RegisterContainerInstanceRequest request) {
-        return new ContainerInstances(context, log)
-                .register(request, caller.identity().accessKey());
+        return new ContainerInstances(context, log).register(request, caller.identity());
     }
 
     /** An agent that asks over TLS is given URLs with TLS. */

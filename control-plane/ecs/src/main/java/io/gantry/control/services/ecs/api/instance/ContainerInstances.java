@@ -2,11 +2,11 @@ package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.core.WorkerKey;
-import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
@@ -17,12 +17,13 @@ import io.gantry.control.services.ecs.api.common.Tags;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.InventoryCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,8 @@ public final class ContainerInstances {
     }
 
     public RegisterContainerInstanceResponse register(
-            AgentModel.RegisterContainerInstanceRequest registering, String accessKeyId) {
+            AgentModel.RegisterContainerInstanceRequest registering, Identity caller) {
+        String accessKeyId = caller.accessKey();
         RegisterContainerInstanceRequest request = registering.modelled();
         ApiErrors.checkModel(request, ApiErrors::invalid);
         ClusterState state = log.fresh();
@@ -75,9 +77,17 @@ public final class ContainerInstances {
         if (TunnelKeyClaims.isHeldElsewhere(context.replica().state(), state.state(), attributes)) {
             throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
+        // Any other caller needs a key that the operator has made for its id.
+        boolean returns = known != null
+                && key == null
+                && Authorizer.isRoot(caller)
+                && UnverifiedWorker.mayBeLost(context.replica().state(), known);
+        if (known != null && returns) {
+            log.accept(new InventoryCommand.ExpectWorker(known));
+        }
         var command = new InstanceCommand.RegisterWorker(
                 known == null ? newId() : known,
-                known != null && !isFromLostHistory(known, key),
+                known != null && !returns,
                 cluster,
                 attributes,
                 Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
@@ -98,16 +108,6 @@ public final class ContainerInstances {
     private WorkerId newId() {
         WorkerId drawn = context.ids().worker();
         return IdSource.notBefore(drawn, context.replica().state().nowMillis());
-    }
-
-    /** Whether a restore has lost the registration of an id. The worker gets that id again, and keeps its tasks. */
-    private boolean isFromLostHistory(WorkerId id, @Nullable WorkerKey key) {
-        State root = context.replica().state();
-        long registeredAt = IdSource.millisOf(id.high());
-        return (key == null || key.instance() == null)
-                && (LostHistory.mayCover(root, registeredAt, root.nowMillis())
-                        || (root.restored() && registeredAt > root.nowMillis()))
-                && root.everywhere().allMatch(region -> region.get(EcsTables.WORKERS, id) == null);
     }
 
     private static @Nullable WorkerId known(Refs refs, String cluster, @Nullable String arn) {

@@ -11,6 +11,9 @@ public interface InventoryCommand extends Command {
     /** Marks all workers of an account and region as unverified. */
     record ExpectInventories() implements InventoryCommand {}
 
+    /** Lets a worker whose registration is lost register under its id, as an unverified one. */
+    record ExpectWorker(WorkerId worker) implements InventoryCommand {}
+
     /** Gives each known volume the newer copy that an unverified worker has. */
     record AdoptVolumes(WorkerId worker) implements InventoryCommand {}
 

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
-import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.LostHistory;
@@ -15,6 +15,7 @@ import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.command.InventoryCommand.AdoptTask;
 import io.gantry.control.services.ecs.core.command.InventoryCommand.AdoptVolumes;
 import io.gantry.control.services.ecs.core.command.InventoryCommand.ExpectInventories;
+import io.gantry.control.services.ecs.core.command.InventoryCommand.ExpectWorker;
 import io.gantry.control.services.ecs.core.command.InventoryCommand.VerifyWorker;
 import io.gantry.control.services.ecs.core.reconcile.Lanes;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -35,6 +36,7 @@ final class InventoryEdits {
     static void declare(Schema.Builder schema) {
         schema.tables(UnverifiedWorker.TABLE)
                 .command("ecs.expectInventories", FeatureLevel.V5, ExpectInventories.class, (tx, _) -> expect(tx))
+                .command("ecs.expectWorker", FeatureLevel.V5, ExpectWorker.class, InventoryEdits::expect)
                 .command("ecs.adoptVolumes", FeatureLevel.V5, AdoptVolumes.class, InventoryEdits::adoptVolumes)
                 .command("ecs.adoptTask", FeatureLevel.V5, AdoptTask.class, InventoryEdits::adoptTask)
                 .command("ecs.verifyWorker", FeatureLevel.V5, VerifyWorker.class, InventoryEdits::verify)
@@ -49,12 +51,9 @@ final class InventoryEdits {
         return Reply.DONE;
     }
 
-    /** A worker that may first have registered in a lost period may have tasks and volumes from it. */
-    static void added(Tx tx, WorkerId worker) {
-
-        if (LostHistory.mayCover(tx, IdSource.millisOf(worker.high()), tx.nowMillis())) {
-            tx.put(UnverifiedWorker.TABLE, new UnverifiedWorker(worker));
-        }
+    private static Reply expect(Tx tx, ExpectWorker expect) {
+        tx.put(UnverifiedWorker.TABLE, new UnverifiedWorker(expect.worker()));
+        return Reply.DONE;
     }
 
     private static Reply verify(Tx tx, VerifyWorker verify) {
@@ -73,7 +72,9 @@ final class InventoryEdits {
         return Reply.DONE;
     }
 
-    /** A volume that a task has got since the restore keeps its copy, because that has new writes. */
+    /**
+     * A volume keeps a copy that may have writes from after the restore. A server writes nothing until it is verified.
+     */
     private static void adoptIfNewer(Transaction edit, VolumeCopy.Key found) {
         Resource<EbsVolume> row = EbsState.VOLUMES.find(edit.tx, found.volumeId());
         long lostSince = LostHistory.lastBeginMillis(edit.tx);
@@ -82,7 +83,8 @@ final class InventoryEdits {
         }
         VolumeCopy.Key current = row.model().copy();
         EbsVolume.Use use = row.model().use();
-        if (current != null && current.generation() >= found.generation()) {
+        if ((current != null && current.generation() >= found.generation())
+                || (Managed.isVisible(row) && !LostHistory.isNearRestore(edit.tx, use.sinceMillis()))) {
             return;
         }
         if (use.attachment() != null) {

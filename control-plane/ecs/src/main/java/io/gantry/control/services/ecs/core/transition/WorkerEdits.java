@@ -116,7 +116,7 @@ final class WorkerEdits {
         edit.putWorker(worker);
 
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(1));
-        InventoryEdits.added(edit.tx, worker.id());
+
         edit.fleet().changed(worker);
     }
 

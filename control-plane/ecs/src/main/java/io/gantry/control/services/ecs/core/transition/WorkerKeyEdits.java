@@ -15,6 +15,7 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand.RegisterWorke
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -42,7 +43,9 @@ final class WorkerKeyEdits {
         WorkerId instance = create.instance();
         if (instance != null) {
             Worker worker = registered(tx, instance);
-            if (worker == null || !worker.cluster().equals(create.cluster())) {
+            if (worker == null
+                    ? !UnverifiedWorker.isReturning(tx, instance)
+                    : !worker.cluster().equals(create.cluster())) {
                 return invalid("The container instance %s is not registered with the cluster %s."
                         .formatted(instance, create.cluster()));
             }
@@ -92,7 +95,7 @@ final class WorkerKeyEdits {
                 .workers()
                 .register(new RegisterWorker(
                         bound == null ? asked.worker() : bound.id(),
-                        asked.again() || bound != null,
+                        (asked.again() && !UnverifiedWorker.isReturning(tx, asked.worker())) || bound != null,
                         asked.cluster(),
                         asked.attributes(),
                         asked.tags(),
