@@ -8,6 +8,11 @@ public interface Clock {
     /** Milliseconds since the epoch; may jump when the machine's clock is set. */
     long nowMillis();
 
+    /** The time that it will show once it follows a step of the machine's clock; clients may have that already. */
+    default long pendingMillis() {
+        return nowMillis();
+    }
+
     /** Nanoseconds from an arbitrary start; never jumps. For measuring durations on one machine. */
     long nanoTime();
 

@@ -175,9 +175,11 @@ public final class SigV4 implements Authentication {
         Instant signed = time(claim.time());
         long own = clock.nowMillis();
         long other = otherMillis.getAsLong();
-        long at = signed.toEpochMilli();
-        Instant now = Instant.ofEpochMilli(Math.abs(other - at) < Math.abs(own - at) ? other : own);
         Duration validity = Objects.requireNonNullElse(claim.validity(), SKEW);
+        long at = signed.toEpochMilli();
+        // An earlier time must not bring an expired presigned URL back.
+        boolean usesOther = Math.abs(other - at) < Math.abs(own - at) && (other > own || claim.validity() == null);
+        Instant now = Instant.ofEpochMilli(usesOther ? other : own);
         if (now.isAfter(signed.plus(validity))) {
             throw invalid("Signature expired: %s is now earlier than %s (%s - %d min.)"
                     .formatted(claim.time(), TIME.format(now.minus(validity)), TIME.format(now), validity.toMinutes()));

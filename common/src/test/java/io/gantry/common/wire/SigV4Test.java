@@ -175,6 +175,15 @@ class SigV4Test {
     }
 
     @Test
+    void aClockThatWentBackBringsNoPresignedUrlBack() {
+        long signedAt = time.nowMillis();
+        HttpRequest url = sign(request(new Random(3), true), new byte[0], KEYS, true);
+        time.advance(Duration.ofDays(1));
+        var undecided = SigV4.of((_, _) -> new SigV4.Key(KEYS.secretAccessKey(), null), time, () -> signedAt);
+        assertThatThrownBy(() -> undecided.verify(url)).hasMessageContaining("Signature expired");
+    }
+
+    @Test
     void presignedUrlsExpireWhenTheySay() {
         HttpRequest url = sign(request(new Random(3), true), new byte[0], KEYS, true);
         time.advance(Duration.ofMinutes(10));

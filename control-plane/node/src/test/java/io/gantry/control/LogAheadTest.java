@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.aws.blob.ContentSweeper;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import io.gantry.control.kernel.state.RootKeys;
@@ -11,6 +12,8 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.elasticache.core.CacheSnapshot;
 import io.gantry.control.services.elasticache.core.CacheState;
+import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.RuleRow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** An installation whose log is years ahead of its nodes' clocks. */
@@ -87,6 +91,23 @@ class LogAheadTest {
         node.submit(new Command.RewindTime());
         assertThat(CacheState.SNAPSHOT_RULES.isDue(node.log.state(), daily, "03:00", now))
                 .isTrue();
+    }
+
+    @Test
+    void aRuleThatRanWhileTheLogWasAheadRunsAgainAtItsRate() {
+        node.client(EventBridgeClient.builder()).putRule(r -> r.name("tick").scheduleExpression("rate(5 minutes)"));
+        Resource<RuleRow> row =
+                EventBridgeState.RULES.list(node.log.state(), "").findFirst().orElseThrow();
+        node.submit(new ResourceCommands.PutResource(row.withModel(
+                new RuleRow(row.model().rule(), List.of(), node.log.state().nowMillis()))));
+
+        node.submit(new Command.RewindTime());
+
+        assertThat(EventBridgeState.RULES
+                        .find(node.log.state(), row.id())
+                        .model()
+                        .dueAtMillis())
+                .isEqualTo(node.time.nowMillis() + 300_000);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.gantry.launcher.backup;
 
 import io.gantry.control.admin.backup.BackupReader;
 import io.gantry.control.admin.backup.Manifest;
+import io.gantry.control.aws.core.BackupState;
 import io.gantry.control.aws.crypto.EncryptionKey;
 import io.gantry.control.aws.crypto.KeyFile;
 import java.io.IOException;
@@ -83,8 +84,10 @@ final class BackupSelection {
             throw new IOException(
                     "the store has backups of several installations; name one from \"gantry backup list\"");
         }
+        long now = System.currentTimeMillis();
         return Stream.concat(listing.manifests().stream().map(Manifest::id), listing.corrupt().keySet().stream())
-                .max(Comparator.naturalOrder())
+                .max(Comparator.<String, Boolean>comparing(id -> !BackupState.isPostdated(id, now))
+                        .thenComparing(Comparator.naturalOrder()))
                 .orElseThrow(() -> new IOException("the store has no backup"));
     }
 

@@ -35,7 +35,8 @@ public record BlobLists(BlobStore blobs, PeerCalls peers) {
 
     /** The call that this node answers for the others. */
     public Map<String, OperatorDownload> downloads() {
-        return Map.of(CALL, peers.restrictDownload(_ -> this::write));
+        return Map.of(
+                CALL, peers.restrictDownload(request -> request.has("none") ? out -> out.write('\n') : this::write));
     }
 
     /** None if the store is external. */
@@ -50,12 +51,21 @@ public record BlobLists(BlobStore blobs, PeerCalls peers) {
      * @return the members whose list is missing or incomplete
      */
     public List<String> ofOthers(Duration timeout, BiConsumer<String, String> action) {
+        return ask(Map.of(), timeout, action);
+    }
+
+    /** Whether all other members answer now. */
+    public boolean allAnswer() {
+        return ask(Map.of("none", ""), TIMEOUT, (_, _) -> {}).isEmpty();
+    }
+
+    private List<String> ask(Map<String, String> request, Duration timeout, BiConsumer<String, String> action) {
         if (blobs.isShared()) {
             return List.of();
         }
         var answers = new TreeMap<String, CompletableFuture<InputStream>>();
         for (Peer peer : peers.others()) {
-            answers.put(peer.id(), peers.post(peer, CALL, Map.of(), timeout, BodyHandlers.ofInputStream()));
+            answers.put(peer.id(), peers.post(peer, CALL, request, timeout, BodyHandlers.ofInputStream()));
         }
         var silent = new ArrayList<String>();
         answers.forEach((node, answer) -> {

@@ -11,6 +11,7 @@ import io.gantry.control.peer.BlobLists;
 import io.gantry.control.peer.PeerCalls;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,7 @@ public final class RedundancyCall implements OperatorCall {
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Duration MAX_RESULT_AGE = Duration.ofSeconds(30);
 
-    private record Count(JsonNode result, long endedAtNanos) {}
+    private record Count(List<Peer> members, JsonNode result, long endedAtNanos) {}
 
     private final NodeContext node;
     private final PeerCalls peers;
@@ -54,21 +55,25 @@ public final class RedundancyCall implements OperatorCall {
         }
         CompletableFuture<Count> shared = current();
         try {
-            JsonNode result = shared.copy()
+            Count done = shared.copy()
                     .orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join()
-                    .result();
+                    .join();
             forgetResult();
-            return result;
+            // A node may have gone since the count began.
+            boolean outdated = done.result().path("safeToLoseNode").asBoolean()
+                    && !(done.members().equals(peers.members())
+                            && new BlobLists(node.storage().blobs(), peers).allAnswer());
+            return outdated ? counting() : done.result();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof TimeoutException) {
-                return JsonMapper.shared()
-                        .createObjectNode()
-                        .put("counting", true)
-                        .put("safeToLoseNode", false);
+                return counting();
             }
             throw failed.getCause() instanceof OperatorRefused refused ? refused : failed;
         }
+    }
+
+    private static JsonNode counting() {
+        return JsonMapper.shared().createObjectNode().put("counting", true).put("safeToLoseNode", false);
     }
 
     private synchronized CompletableFuture<Count> current() {
@@ -80,7 +85,7 @@ public final class RedundancyCall implements OperatorCall {
             return last;
         }
         CompletableFuture<Count> next = CompletableFuture.supplyAsync(
-                () -> new Count(count(), node.clock().nanoTime()), Thread::startVirtualThread);
+                () -> new Count(peers.members(), count(), node.clock().nanoTime()), Thread::startVirtualThread);
         count = next;
         return next;
     }

@@ -138,7 +138,10 @@ public final class BackupScheduler implements OperatorDownload, AutoCloseable {
     private boolean isDue(State state, long now) {
         Duration interval = config.interval();
         StoredBackup latest = BackupState.latest(state);
-        return interval != null && (latest == null || now - latest.createdAtMillis() >= interval.toMillis());
+        return interval != null
+                && (latest == null
+                        || BackupState.isPostdated(latest.id(), now)
+                        || now - latest.createdAtMillis() >= interval.toMillis());
     }
 
     private void listUnknownBlobs() throws IOException {

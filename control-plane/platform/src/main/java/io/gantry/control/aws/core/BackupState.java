@@ -111,6 +111,11 @@ public final class BackupState {
                         Stream.concat(Stream.of(backup.id()), backup.parts()).toList()));
     }
 
+    /** Whether a backup was made while a clock was ahead, so that it may be older than all others. */
+    public static boolean isPostdated(String id, long nowMillis) {
+        return MANIFESTS.isId(id) && MANIFESTS.createdAtMillis(id) > nowMillis + MAX_WRITE_MILLIS;
+    }
+
     /** The newest complete backup of this installation. */
     public static @Nullable StoredBackup latest(View state) {
         Claim claim = claim(state);
@@ -120,7 +125,9 @@ public final class BackupState {
                         .values()
                         .filter(backup ->
                                 backup.complete() && backup.installation().equals(claim.installation()))
-                        .max(Comparator.comparing(StoredBackup::id))
+                        .max(Comparator.<StoredBackup, Boolean>comparing(
+                                        backup -> !isPostdated(backup.id(), state.nowMillis()))
+                                .thenComparing(StoredBackup::id))
                         .orElse(null);
     }
 

@@ -20,6 +20,11 @@ public sealed interface Schedule permits Schedule.Rate, Schedule.At, Cron {
      */
     OptionalLong next(long after, long origin);
 
+    /** A stored occurrence, or the first after a time if that is earlier. 0, which stands for none, stays. */
+    default long earliest(long stored, long after) {
+        return Math.min(stored, next(after, after).orElse(stored));
+    }
+
     /**
      * Parses an expression.
      *

@@ -29,7 +29,7 @@ public final class NodeClock implements Clock {
     private static final Duration HOLD = Duration.ofMinutes(5);
 
     /** A step of the wall clock that the own time has not followed. */
-    private record Step(long offset, long sinceMillis) {}
+    private record Step(long offset, long sinceMillis, boolean disputed) {}
 
     private final Clock machine;
     private volatile long ownOffset;
@@ -71,9 +71,10 @@ public final class NodeClock implements Clock {
         return machine;
     }
 
-    /** The time that this node will have if nothing changes; clients that share a corrected clock have it already. */
+    @Override
     public long pendingMillis() {
-        return step == null ? nowMillis() : machine.nowMillis();
+        Step known = step;
+        return known == null || known.disputed() ? nowMillis() : machine.nowMillis();
     }
 
     /** Whether a majority has told its time since the start. Until then, this is the machine's clock. */
@@ -114,10 +115,10 @@ public final class NodeClock implements Clock {
         if (agree(wall, ownOffset) || agree(wall, offset)) {
             follow(wall);
         } else if (known == null || !agree(wall, known.offset())) {
-            hold(wall, now);
+            hold(wall, now, false);
         } else if (now - known.sinceMillis() >= HOLD.toMillis()) {
             if (objections > 0) {
-                hold(wall, now);
+                hold(wall, now, true);
             } else {
                 follow(wall);
             }
@@ -130,8 +131,8 @@ public final class NodeClock implements Clock {
         step = null;
     }
 
-    private void hold(long wall, long now) {
-        step = new Step(wall, now);
+    private void hold(long wall, long now, boolean disputed) {
+        step = new Step(wall, now, disputed);
         objections = 0;
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.resource;
 
+import io.gantry.control.kernel.state.Rewind;
 import io.gantry.control.kernel.state.View;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,7 +24,8 @@ public record Resource<M>(
         long expiresAtMillis,
         M model,
         Map<String, String> tags,
-        List<String> references) {
+        List<String> references)
+        implements Rewind.Row<Resource<M>> {
     public Resource {
         tags = tags.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(new TreeMap<>(tags));
         references = List.copyOf(references);
@@ -36,6 +38,12 @@ public record Resource<M>(
 
     public Resource<M> withModel(M changed) {
         return new Resource<>(id, version, createdAtMillis, expiresAtMillis, changed, tags, references);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // A model rewinds to its own type.
+    public Resource<M> rewound(Rewind rewind) {
+        return model instanceof Rewind.Row<?> row ? withModel((M) row.rewound(rewind)) : this;
     }
 
     public Resource<M> withTags(Map<String, String> changed) {

@@ -125,7 +125,8 @@ public final class Snapshots {
         String origin = volume.model().spec().snapshotId();
         return EbsState.snapshotsOf(view, volume.id())
                 .filter(row -> row.model().completed())
-                .max(Comparator.<Resource<EbsSnapshot>>comparingLong(Resource::createdAtMillis)
+                .max(Comparator.<Resource<EbsSnapshot>, Boolean>comparing(row -> !row.isPostdated(view))
+                        .thenComparingLong(Resource::createdAtMillis)
                         .thenComparingLong(Resource::version))
                 .orElse(origin == null ? null : SNAPSHOTS.find(view, origin));
     }

@@ -25,7 +25,7 @@ record EventBatch(
     private static final long MAX_FUTURE_MILLIS = Duration.ofHours(2).toMillis();
     private static final long MAX_SPAN_MILLIS = Duration.ofHours(24).toMillis();
 
-    static EventBatch of(List<InputLogEvent> input, Retention retention, long nowMillis) {
+    static EventBatch of(List<InputLogEvent> input, Retention retention, long nowMillis, long pendingMillis) {
         List<LogEvent> events = new ArrayList<>(input.size());
         int bytes = 0;
         for (InputLogEvent each : input) {
@@ -44,7 +44,7 @@ record EventBatch(
         int tooOld = countBefore(events, nowMillis - MAX_AGE_MILLIS);
         int expired = countBefore(events, retention.oldestMillis());
         int start = Math.max(tooOld, expired);
-        int end = countBefore(events, nowMillis + MAX_FUTURE_MILLIS + 1);
+        int end = countBefore(events, Math.max(nowMillis, pendingMillis) + MAX_FUTURE_MILLIS + 1);
         List<LogEvent> accepted = events.subList(start, end);
         if (start < end
                 && accepted.getLast().timestampMillis() - accepted.getFirst().timestampMillis() > MAX_SPAN_MILLIS) {

@@ -51,7 +51,11 @@ public final class EventIngestion {
         State state = context.state();
         LogStream stream = LogRequests.stream(state, request.logGroupName(), request.logStreamName());
         long now = context.node().clock().nowMillis();
-        EventBatch batch = EventBatch.of(request.logEvents(), Retention.of(state, stream.group(), now), now);
+        EventBatch batch = EventBatch.of(
+                request.logEvents(),
+                Retention.of(state, stream.group(), now),
+                now,
+                context.node().clock().pendingMillis());
         List<LogEvent> events = batch.accepted();
         long offset = offset(context, batch);
         int duplicates = stream.duplicates(offset, events.size());

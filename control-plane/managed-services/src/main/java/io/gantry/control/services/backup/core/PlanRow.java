@@ -2,6 +2,7 @@ package io.gantry.control.services.backup.core;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.schedule.Schedule;
+import io.gantry.control.kernel.state.Rewind;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +19,7 @@ import software.amazon.awssdk.services.backup.model.GetBackupPlanResponse;
  *
  * @param nextMillis the next occurrence of each rule that has one, by the rule's name
  */
-public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) {
+public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) implements Rewind.Row<PlanRow> {
     /** Not stored in the rule, where Terraform would see it as a difference. */
     private static final String DEFAULT_SCHEDULE = "cron(0 5 ? * * *)";
 
@@ -77,6 +78,15 @@ public record PlanRow(GetBackupPlanResponse plan, Map<String, Long> nextMillis) 
                         .lastExecutionDate(Instant.ofEpochMilli(nowMillis))
                         .build(),
                 next);
+    }
+
+    @Override
+    public PlanRow rewound(Rewind rewind) {
+        var next = new TreeMap<>(nextMillis);
+        for (BackupRule rule : plan.backupPlan().rules()) {
+            next.computeIfPresent(rule.ruleName(), (_, stored) -> schedule(rule).earliest(stored, rewind.toMillis()));
+        }
+        return new PlanRow(plan, next);
     }
 
     private boolean hasScheduleOf(BackupRule rule) {

@@ -54,7 +54,7 @@ public record ServerSnapshots<M>(ResourceType<M> type, Function<M, String> ebsId
     /** Deletes a server's old and failed daily snapshots. The latest complete one outlives a retention other than 0. */
     public List<Command> prune(View view, List<Resource<M>> daily, int retentionDays, long nowMillis) {
         long latest = daily.stream()
-                .filter(row -> status(view, row).equals(ServerView.AVAILABLE))
+                .filter(row -> status(view, row).equals(ServerView.AVAILABLE) && !row.isPostdated(view))
                 .mapToLong(Resource::createdAtMillis)
                 .max()
                 .orElse(0);

@@ -59,7 +59,9 @@ record WalStore(NodeContext node, String account, Semaphore transfers) {
         try (var deflater = new Deflater(Deflater.BEST_SPEED)) {
             data = contents().write(new DeflaterInputStream(new ByteArrayInputStream(wal), deflater, 64 << 10));
         }
-        String note = noteId(range.key().server(), node.clock().nowMillis());
+        String note = noteId(
+                range.key().server(),
+                Math.max(node.clock().nowMillis(), node.replica().state().nowMillis()));
         var append = new ArchiveState.Append(
                 epoch,
                 spanBeganMillis,

@@ -1,6 +1,7 @@
 package io.gantry.control.services.scheduler.core;
 
 import io.gantry.control.aws.schedule.Schedule;
+import io.gantry.control.kernel.state.Rewind;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindow;
 import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindowMode;
@@ -20,7 +21,8 @@ public record ScheduleRow(
         @Nullable String configuredBy,
         long nextMillis,
         long delayMillis,
-        @Nullable String encryptedInput) {
+        @Nullable String encryptedInput)
+        implements Rewind.Row<ScheduleRow> {
     /** An occurrence this recent still fires when its schedule is created. */
     public static final long GRACE_MILLIS = 60_000;
 
@@ -44,6 +46,14 @@ public record ScheduleRow(
     /** The row after an occurrence has fired. Others whose windows have ended are skipped. */
     public ScheduleRow advanced(long nowMillis, double jitter) {
         return withNext(Math.max(nextMillis, nowMillis - windowMillis()), nextMillis, jitter);
+    }
+
+    @Override
+    public ScheduleRow rewound(Rewind rewind) {
+        long after = Math.max(
+                rewind.toMillis(),
+                spec.startDate() == null ? 0 : spec.startDate().toEpochMilli());
+        return new ScheduleRow(spec, configuredBy, schedule().earliest(nextMillis, after), delayMillis, encryptedInput);
     }
 
     public ScheduleRow withInput(@Nullable String input, @Nullable String encrypted) {
