@@ -6,6 +6,7 @@ import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.UnknownCopies;
@@ -231,6 +232,7 @@ public final class Provisioning {
     private boolean hasLostItsOnlyCopy(ServerCopy member, EbsVolume volume) {
         Server server = view.server();
         return !spec.isCache()
+                && LostHistory.lastBeginMillis(state) > 0
                 && server.initialized()
                 && member.number() == server.roles().primary()
                 && server.roles().replication() != Roles.Replication.UNVERIFIED
