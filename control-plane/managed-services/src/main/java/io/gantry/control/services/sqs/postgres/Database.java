@@ -24,9 +24,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -42,6 +44,7 @@ public final class Database {
     private static final Logger log = LoggerFactory.getLogger(Database.class);
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration MAX_POOL_WAIT = Duration.ofSeconds(2);
+    private static final Duration MAX_SESSION_TIME_AGE = Duration.ofSeconds(2);
     private static final String DEADLOCK = "40P01";
 
     /** The states of a lost connection, a lack of resources, a shutdown and a server that has become a standby. */
@@ -70,6 +73,7 @@ public final class Database {
     private final TaskCommands tasks;
     private final @Nullable ConnectionPool external;
     private final Map<AccountRegion, TaskPool> pools = new ConcurrentHashMap<>();
+    private final Map<Connection, Long> sessionTimes = Collections.synchronizedMap(new WeakHashMap<>());
 
     public Database(NodeContext node, TaskCommands tasks, @Nullable DatabaseUrl url) {
         this.node = node;
@@ -131,15 +135,31 @@ public final class Database {
         }
     }
 
-    /** The function {@code now_ms} bounds the server's clock by the time that this sets for the transaction. */
+    /**
+     * The function {@code now_ms} bounds the server's clock by the time that this sets. It is set for the session,
+     * since the driver may run the parts of one statement in separate transactions.
+     */
+    private void setTime(Connection connection) throws SQLException {
+        long now = node.clock().nowMillis();
+        Long set = sessionTimes.get(connection);
+        if (set != null && Math.abs(now - set) < MAX_SESSION_TIME_AGE.toMillis()) {
+            return;
+        }
+        try (PreparedStatement statement =
+                connection.prepareStatement("SELECT set_config('gantry.now_ms', ?, false)")) {
+            statement.setString(1, Long.toString(now));
+            statement.execute();
+        }
+        sessionTimes.put(connection, now);
+    }
+
     <T> List<T> execute(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement("SELECT set_config('gantry.now_ms', ?, true); " + sql)) {
-            statement.setString(1, Long.toString(node.clock().nowMillis()));
+        setTime(connection);
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < arguments.length; i++) {
                 statement.setObject(
-                        i + 2,
+                        i + 1,
                         arguments[i] instanceof ArrayOf(String type, List<?> elements)
                                 ? connection.createArrayOf(
                                         type,
@@ -147,9 +167,7 @@ public final class Database {
                                 : arguments[i]);
             }
             var all = new ArrayList<T>();
-            statement.execute();
-            statement.getMoreResults();
-            try (ResultSet rows = statement.getResultSet()) {
+            try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
                     all.add(reader.read(rows));
                 }
