@@ -75,7 +75,8 @@ final class QueueWorkerIT {
 
     @Test
     void theProvidersOfTheCdkCompleteAStack(@TempDir Path directory) throws Exception {
-        var on = new Functions("eu-south-2", "nodejs");
+        // The CDK gives its own handlers the latest runtime.
+        var on = new Functions("eu-south-2", "nodejs:24", "nodejs:26");
         var cdk = new Cdk(on.tools.region, directory);
         String app = "--app=node providers.js";
         cdk.run("bootstrap", app);
