@@ -27,8 +27,6 @@ public final class ControlPlaneSession {
     private static final Logger log = LoggerFactory.getLogger(ControlPlaneSession.class);
 
     private static final String DEFAULT_CLUSTER = "default";
-    private static final String FORGOTTEN_ADVICE =
-            "%s: %s (if the control plane was restored from a backup that is older than this worker, give it a key from \"gantry workers create-key NAME --instance %s\"; to make it a new worker, stop it and empty its data directory, which deletes its volumes)";
 
     private final SessionParts parts;
     private final AcsChannel acs;
@@ -161,8 +159,8 @@ public final class ControlPlaneSession {
                 }
                 String why = parts.tasks().containerInstanceArn() == null
                         ? code + ": " + message
-                        : FORGOTTEN_ADVICE.formatted(
-                                code, message, parts.tasks().containerInstanceArn());
+                        : "%s: %s (if the control plane was restored from a backup that is older than this worker, give it a key from \"gantry workers create-key NAME --instance %s\"; to make it a new worker, stop it and empty its data directory, which deletes its volumes)"
+                                .formatted(code, message, parts.tasks().containerInstanceArn());
                 again(why);
             }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);

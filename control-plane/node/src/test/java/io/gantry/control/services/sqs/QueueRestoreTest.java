@@ -90,15 +90,15 @@ final class QueueRestoreTest extends QueueFixture {
         run(10);
 
         var received = new ArrayList<String>();
-        for (List<Message> batch;
-                !(batch = after.receiveMessage(r -> r.queueUrl(jobs).maxNumberOfMessages(10))
-                                .messages())
-                        .isEmpty(); ) {
+        List<Message> batch;
+        do {
+            batch = after.receiveMessage(r -> r.queueUrl(jobs).maxNumberOfMessages(10))
+                    .messages();
             for (Message message : batch) {
                 received.add(message.body());
                 after.deleteMessage(r -> r.queueUrl(jobs).receiptHandle(message.receiptHandle()));
             }
-        }
+        } while (!batch.isEmpty());
         assertThat(received)
                 .isEqualTo(Stream.concat(sent.stream(), Stream.of("new")).toList());
         assertThat(warnings()).isEmpty();
