@@ -169,6 +169,7 @@ final class QueueImportTest {
                         "SenderId", "123456789012",
                         "AWSTraceHeader", "Root=1",
                         "ApproximateReceiveCount", "1"));
+        sqs().deleteMessage(r -> r.queueUrl("jobs").receiptHandle(early.receiptHandle()));
         assertThat(status()).contains("wait until all nodes are upgraded.", "gantry members remove");
 
         sendOld("jobs", "late");
