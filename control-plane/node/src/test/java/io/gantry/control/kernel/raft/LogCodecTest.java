@@ -68,8 +68,9 @@ class LogCodecTest {
         var commands = new RandomCommands(seed);
         var kinds = new HashSet<Class<?>>();
         State state = State.EMPTY;
-        for (int i = 0; i < 4_000; i++) {
-            Command command = commands.next(state);
+        for (int i = 0; i <= 4_000; i++) {
+            // A random history never sets the time back.
+            Command command = i < 4_000 ? commands.next(state) : new Command.RewindTime();
             kinds.add(command.getClass());
             state = Transitions.apply(state, command, i).state();
             byte[] batch = LogCodec.batch(List.of(LogCodec.encode(command)));
