@@ -15,7 +15,7 @@ class JsonOptionTest {
     private static final Pattern EXEMPT = Pattern.compile(
             "env|completion|console|token|export|tls (ca|enable)|quickstart|up|down|restart|init|join|leave|exec"
                     + "|images engines|drain|interrupt|kill|recover|transfer-leadership|control-plane|worker|local-machine|chaos heal"
-                    + "|\\w+ (create|create-key|delete|revoke|add|remove|replace|save|restore|rotate-root|rotate-secrets)");
+                    + "|\\w+ (create|create-key|delete|revoke|add|remove|replace|save|export-unknown|restore|rotate-root|rotate-secrets)");
 
     @Test
     void everyCommandThatShowsSomethingHasJson() {

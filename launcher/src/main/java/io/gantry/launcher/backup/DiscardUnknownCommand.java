@@ -1,6 +1,7 @@
 package io.gantry.launcher.backup;
 
 import io.gantry.common.config.Sizes;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,10 +17,16 @@ final class DiscardUnknownCommand implements Callable<Integer> {
     @Mixin
     private final RemoteOptions remote = new RemoteOptions();
 
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
     @Override
     public Integer call() {
         JsonNode discarded =
                 remote.open().api().operate("discard-unknown-blobs", JsonNodeFactory.instance.objectNode());
+        if (json.print(() -> discarded)) {
+            return 0;
+        }
         System.out.printf(
                 "Discarded %d blobs (%s). Those that no backup needs are deleted within a few minutes.%n",
                 discarded.path("count").asLong(),
