@@ -36,7 +36,7 @@ final class SecondAccountIT {
                         "127.75.%d.0/29".formatted(PORT % 251),
                         "GANTRY_ATTRIBUTES",
                         Api.WORKER_NAME + "=w1,gantry.fargate-pool.account." + TENANT + "=yes"));
-        run("images", "engines", "postgres", "valkey", "nodejs:24");
+        Databases.buildImages(gantry, "postgres", "valkey", "nodejs:24");
         run("up", "--nodes", "1", "--workers", "1", "--port", String.valueOf(PORT));
     }
 

@@ -15,6 +15,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
@@ -556,8 +557,13 @@ public sealed interface AcsMessage {
     /**
      * Gantry's extension, server to agent: all volumes and jobs of the worker. Sent after each change and each connect,
      * only to workers with {@link #CAPABILITY} or {@link #BACKUP_CAPABILITY}; it is not acknowledged.
+     *
+     * @param poolRequest asks a worker with a Ceph pool for one {@link PoolListing}
      */
-    record GantryVolumeMessage(List<DesiredVolume> volumes, List<VolumeJob> jobs) implements AcsMessage {
+    record GantryVolumeMessage(
+            List<DesiredVolume> volumes,
+            List<VolumeJob> jobs,
+            @Nullable Long poolRequest) implements AcsMessage {
         /** The attribute of workers that can create and mount volumes. */
         public static final String CAPABILITY = "gantry.capability.ebs";
 
@@ -569,6 +575,10 @@ public sealed interface AcsMessage {
 
         /** The attribute of workers that have restic, and so can run jobs. */
         public static final String BACKUP_CAPABILITY = "gantry.capability.restic";
+
+        public GantryVolumeMessage(List<DesiredVolume> volumes, List<VolumeJob> jobs) {
+            this(volumes, jobs, null);
+        }
 
         public GantryVolumeMessage {
             volumes = List.copyOf(volumes);
@@ -583,8 +593,15 @@ public sealed interface AcsMessage {
      *
      * @param freeBytes of the file system that holds the volumes
      */
-    record GantryVolumeStatusMessage(List<VolumeStatus> volumes, List<JobStatus> jobs, long freeBytes)
-            implements AcsMessage {
+    record GantryVolumeStatusMessage(
+            List<VolumeStatus> volumes,
+            List<JobStatus> jobs,
+            long freeBytes,
+            @Nullable PoolListing pool) implements AcsMessage {
+        public GantryVolumeStatusMessage(List<VolumeStatus> volumes, List<JobStatus> jobs, long freeBytes) {
+            this(volumes, jobs, freeBytes, null);
+        }
+
         public GantryVolumeStatusMessage {
             volumes = List.copyOf(volumes);
             jobs = List.copyOf(jobs);

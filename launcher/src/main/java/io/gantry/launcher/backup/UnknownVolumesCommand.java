@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lists, adopts and discards the volumes on workers that the control plane does not know. */
+/** Lists, adopts and discards the volumes on workers and in Ceph that the control plane does not know. */
 @Command(
         name = "unknown-volumes",
         description = {
@@ -80,7 +80,7 @@ public final class UnknownVolumesCommand implements Callable<Integer> {
                                 id,
                                 reply.path("account").asString(),
                                 reply.path("region").asString());
-            case "discard" -> "The worker deletes the unknown copy of %s.\n".formatted(id);
+            case "discard" -> "A worker deletes the unknown copy of %s.\n".formatted(id);
             default -> reply.path("volumes").isEmpty() ? "There is no unknown volume.\n" : table(reply.path("volumes"));
         };
     }
@@ -110,7 +110,9 @@ public final class UnknownVolumesCommand implements Callable<Integer> {
         for (JsonNode volume : volumes) {
             table.row(
                     volume.path("name").asString(),
-                    TerminalText.line(volume.path("worker").asString()),
+                    volume.hasNonNull("pool")
+                            ? "(Ceph)"
+                            : TerminalText.line(volume.path("worker").asString()),
                     volume.path("sizeGib").asString(),
                     textOf(volume, "account"),
                     textOf(volume, "region"),

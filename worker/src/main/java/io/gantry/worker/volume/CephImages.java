@@ -1,5 +1,7 @@
 package io.gantry.worker.volume;
 
+import io.gantry.common.volume.PoolListing;
+import io.gantry.common.volume.VolumeKey;
 import io.gantry.worker.linux.Syscalls;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,6 +124,24 @@ record CephImages(Ceph ceph) {
 
     void removeSnapshot(String name, String job) throws IOException, InterruptedException {
         ceph.remove("snap", "rm", "--no-progress", snapshotSpec(name, job));
+    }
+
+    /** The complete images of volumes. The pool may have others. */
+    List<PoolListing.Image> list() throws IOException, InterruptedException {
+        var images = new ArrayList<PoolListing.Image>();
+        for (JsonNode name : ceph.query("rbd", "ls", ceph.settings().pool())) {
+            VolumeKey key = VolumeStore.key(name.asString());
+            Map<String, String> metadata = key == null ? null : ceph.metadata(name.asString());
+            if (key != null
+                    && metadata != null
+                    && metadata.getOrDefault(SIZE, "").matches("[0-9]{1,18}")) {
+                images.add(new PoolListing.Image(
+                        key,
+                        Long.parseLong(metadata.getOrDefault(SIZE, "")),
+                        Boolean.parseBoolean(metadata.get(ENCRYPTED))));
+            }
+        }
+        return images;
     }
 
     /** Also removes the uploads of workers that were lost while they created it. */

@@ -1,6 +1,7 @@
 package io.gantry.worker.volume;
 
 import io.gantry.common.volume.DesiredVolume;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeKey;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class CephMonitor {
     private long checkedNanos = System.nanoTime();
     private volatile Set<String> unfinishedJobs = Set.of();
     private volatile @Nullable String problem;
+    private volatile @Nullable PoolListing listing;
 
     CephMonitor(VolumeStore store) {
         this.store = store;
@@ -55,6 +57,19 @@ final class CephMonitor {
             checkedNanos = System.nanoTime();
             operations.start("check", () -> problem = store.cephProblem(held));
         }
+    }
+
+    /** The answer to a request; null while the pool is being read. */
+    @Nullable PoolListing listing(@Nullable Long request) {
+        PoolListing last = listing;
+        if (request == null) {
+            listing = null;
+        } else if (last != null && last.request() == request) {
+            return last;
+        } else {
+            operations.start("list", () -> listing = store.listPool(request));
+        }
+        return null;
     }
 
     /** Ends the clients of the volumes that the worker has open, and that another one has taken. */

@@ -5,6 +5,7 @@ import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.common.volume.DesiredVolume;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumePassphrase;
 import java.io.IOException;
@@ -149,7 +150,11 @@ public final class VolumeStore {
     }
 
     private static @Nullable VolumeKey key(Path path) {
-        Matcher name = NAME.matcher(path.getFileName().toString());
+        return key(path.getFileName().toString());
+    }
+
+    static @Nullable VolumeKey key(String text) {
+        Matcher name = NAME.matcher(text);
         return name.matches() ? new VolumeKey(name.group(1), Long.parseLong(name.group(2))) : null;
     }
 
@@ -185,6 +190,11 @@ public final class VolumeStore {
 
     @Nullable String cephPool() {
         return ceph == null ? null : ceph.id();
+    }
+
+    PoolListing listPool(long request) throws IOException, InterruptedException {
+        Ceph pool = Check.present(ceph, "ceph");
+        return new PoolListing(request, pool.id(), new CephImages(pool).list());
     }
 
     /** Whether the worker knows a volume to be in Ceph. */

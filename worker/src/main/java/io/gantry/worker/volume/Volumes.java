@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -187,13 +189,17 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             }
         }
         List<VolumeStatus> present = volumes.reconcile(message.volumes(), snapshotting, this::problemOf);
-        boolean changed = !present.equals(status.volumes()) || !results.equals(status.jobs());
-        status = new GantryVolumeStatusMessage(present, results, store.freeBytes());
+        Long poolRequest = store.cephPool() == null ? null : message.poolRequest();
+        PoolListing pool = ceph.listing(poolRequest);
+        boolean changed = !present.equals(status.volumes())
+                || !results.equals(status.jobs())
+                || !Objects.equals(pool, status.pool());
+        status = new GantryVolumeStatusMessage(present, results, store.freeBytes(), pool);
         if (latest != null && (answer || changed || System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos())) {
             reportedNanos = System.nanoTime();
             reports.accept(status);
         }
-        return present.isEmpty() && results.isEmpty();
+        return present.isEmpty() && results.isEmpty() && poolRequest == null;
     }
 
     private @Nullable String problemOf(VolumeKey key) {

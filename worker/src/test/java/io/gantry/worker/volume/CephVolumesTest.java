@@ -14,6 +14,7 @@ import io.gantry.common.doctor.Finding;
 import io.gantry.common.time.Await;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.ResticSnapshot;
 import io.gantry.common.volume.TestCeph;
 import io.gantry.common.volume.VolumeJob;
@@ -111,6 +112,23 @@ final class CephVolumesTest {
     private Path attach(TestWorker worker, DesiredVolume.Intent intent, long epoch, String task) throws Exception {
         worker.apply(desired(intent, epoch, task), AVAILABLE);
         return worker.start(task, key);
+    }
+
+    @Test
+    void anotherWorkerListsTheVolumesOfThePool() throws Exception {
+        first.apply(desired(CREATE, 1, null), AVAILABLE);
+        var pool = Ceph.of(first.ceph);
+        pool.rbd("create", "--size=1M", pool.spec("foreign.1"));
+
+        PoolListing listing = second.listPool(7);
+
+        assertThat(listing.pool()).isEqualTo(first.pool());
+        assertThat(listing.images())
+                .contains(new PoolListing.Image(key, 320 * MIB, false))
+                .noneMatch(image -> image.key().id().equals("foreign"));
+        pool.rbd("rm", "--no-progress", pool.spec("foreign.1"));
+        first.apply(desired(DELETE, 2, null), VolumeStatus.State.DELETED);
+        assertThat(second.listPool(8).images()).noneMatch(image -> image.key().equals(key));
     }
 
     /** A client that is fenced or cannot reach Ceph may wait instead of failing. */

@@ -9,6 +9,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
@@ -75,6 +76,12 @@ final class TestWorker implements AutoCloseable {
     void send(List<DesiredVolume> desired, VolumeJob... jobs) {
         reports.clear();
         volumes.update(new GantryVolumeMessage(desired, List.of(jobs)));
+    }
+
+    PoolListing listPool(long request) throws InterruptedException {
+        reports.clear();
+        volumes.update(new GantryVolumeMessage(List.of(), List.of(), request));
+        return await(report -> Optional.ofNullable(report.pool()).filter(listing -> listing.request() == request));
     }
 
     /** Lists only this volume, and waits for the state. */

@@ -40,7 +40,8 @@ public record UnknownVolumeCalls(Replica replica, CommandLog commands) {
             AccountRegion region = copy.found().region();
             volumes.addObject()
                     .put("name", nameOf(key))
-                    .put("worker", workerName(root, key))
+                    .put("worker", copy.found().pool() == null ? workerName(root, key) : null)
+                    .put("pool", copy.found().pool())
                     .put("sizeGib", copy.found().sizeGib())
                     .put("encrypted", copy.found().encrypted())
                     .put("family", copy.found().family())
@@ -100,7 +101,7 @@ public record UnknownVolumeCalls(Replica replica, CommandLog commands) {
         return named.getFirst().found();
     }
 
-    /** The name of its directory on the worker. */
+    /** The name of its directory on the worker, or of its image in Ceph. */
     private static String nameOf(VolumeCopy.Key key) {
         return key.volumeId() + '.' + key.generation();
     }

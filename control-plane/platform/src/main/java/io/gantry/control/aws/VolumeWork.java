@@ -31,6 +31,11 @@ public interface VolumeWork {
         return List.of();
     }
 
+    /** A number, if the worker should list its Ceph pool. */
+    default List<Long> poolRequests(Scope scope) {
+        return List.of();
+    }
+
     /** The unfinished jobs. The worker cancels a job that is no longer listed. */
     List<VolumeJob> jobs(Scope scope);
 

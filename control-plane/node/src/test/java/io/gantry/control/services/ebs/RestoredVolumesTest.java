@@ -3,6 +3,7 @@ package io.gantry.control.services.ebs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
@@ -238,6 +239,38 @@ final class RestoredVolumesTest extends EbsFixture {
         create(restoredEcs, 1, key.id());
         later(45);
         assertThat(worker.disk.values()).containsExactly("xx");
+        assertThat(unknownVolumes()).isEmpty();
+    }
+
+    private FakeVolumeWorker cephWorker() {
+        return new FakeVolumeWorker(node, site, 10, GantryVolumeMessage.CEPH_POOL + "=fsid/pool");
+    }
+
+    @Test
+    void unknownVolumesInCephAreListedOnceAndCanBeUsedOrDiscarded() {
+        var first = cephWorker();
+        var second = cephWorker();
+        run(1, volume -> volume.sizeInGiB(1).terminationPolicy(policy -> policy.deleteOnTermination(false)));
+        VolumeKey known = site.ceph.keySet().iterator().next();
+        State backup = backUp();
+        run(2, volume -> volume.sizeInGiB(1));
+        pass(45);
+        List<VolumeKey> later =
+                site.ceph.keySet().stream().filter(key -> !key.equals(known)).toList();
+
+        restore(backup, first, second);
+
+        assertThat(unknownVolumes())
+                .hasSize(2)
+                .hasSameElementsAs(later.stream()
+                        .map(key -> key.id() + '.' + key.generation())
+                        .toList());
+        assertThat(first.desired.poolRequest()).isNull();
+        call("-adopt", later.getFirst().id());
+        call("-discard", later.getLast().id());
+        create(restoredEcs, 1, later.getFirst().id());
+        later(45);
+        assertThat(site.ceph).isEqualTo(Map.of(known, "x", later.getFirst(), "xx"));
         assertThat(unknownVolumes()).isEmpty();
     }
 

@@ -59,7 +59,10 @@ final class VolumeUpdates {
             return null;
         }
         try {
-            var message = new GantryVolumeMessage(collect(root, VolumeWork::volumes), collect(root, VolumeWork::jobs));
+            var message = new GantryVolumeMessage(
+                    collect(root, VolumeWork::volumes),
+                    collect(root, VolumeWork::jobs),
+                    collect(root, VolumeWork::poolRequests).stream().findFirst().orElse(null));
             lacksKeys = false;
             boolean known = message.equals(sent);
             sent = message;

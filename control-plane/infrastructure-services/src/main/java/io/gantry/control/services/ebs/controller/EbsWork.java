@@ -21,6 +21,7 @@ import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.aws.restic.core.ResticState;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -30,6 +31,7 @@ import io.gantry.control.services.ebs.core.Garbage;
 import io.gantry.control.services.ebs.core.SharedCopies;
 import io.gantry.control.services.ebs.core.SnapshotData;
 import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.UnknownImages;
 import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ebs.core.Volumes;
 import java.util.ArrayList;
@@ -51,6 +53,8 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 || before.get(SNAPSHOTS.table()) != after.get(SNAPSHOTS.table())
                 || before.get(GARBAGE.table()) != after.get(GARBAGE.table())
                 || before.get(COPIES) != after.get(COPIES)
+                || before.get(UnknownImages.LISTED) != after.get(UnknownImages.LISTED)
+                || before.get(LostHistory.TABLE) != after.get(LostHistory.TABLE)
                 || before.get(ResticState.REPOSITORIES) != after.get(ResticState.REPOSITORIES);
     }
 
@@ -78,6 +82,13 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
             }
         }
         return desired;
+    }
+
+    @Override
+    public List<Long> poolRequests(VolumeWork.Scope scope) {
+        return scope.home()
+                ? UnknownImages.request(scope.state(), scope.worker()).stream().toList()
+                : List.of();
     }
 
     private static boolean isBackedUp(VolumeWork.Scope home, VolumeCopy copy) {
@@ -158,6 +169,8 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 .forEach(commands::add);
         if (scope.home()) {
             Stream.ofNullable(UnknownCopyReports.of(scope.state(), scope.worker(), report.volumes()))
+                    .forEach(commands::add);
+            Stream.ofNullable(UnknownCopyReports.of(scope.state(), scope.worker(), report.pool()))
                     .forEach(commands::add);
         }
         var ended = new HashMap<String, JobStatus>();

@@ -64,6 +64,7 @@ public final class EbsState {
         SNAPSHOTS.declare(schema);
         GARBAGE.declare(schema);
         UnknownCopies.declare(schema);
+        UnknownImages.declare(schema);
         schema.tables(COPIES)
                 .command("ebs.modifyVolume", FeatureLevel.V2, Volumes.Modify.class, Volumes::modify)
                 .command("ebs.deleteVolume", FeatureLevel.V2, Volumes.Delete.class, Volumes::delete)

@@ -25,20 +25,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Volume;
 
-/** The data on workers' disks that no volume refers to, as after a restore. Only a command deletes it. */
+/** The data on workers' disks and in Ceph that no volume refers to, as after a restore. Only a command deletes it. */
 public final class UnknownCopies {
     /**
      * What a worker says about a copy.
      *
      * @param family of the task that had it mounted, if one had
      * @param region the account and region of that task
+     * @param pool the Ceph pool that has it; null if it is on the worker's disk
      */
     public record Found(
             VolumeCopy.Key key,
             int sizeGib,
             boolean encrypted,
             @Nullable String family,
-            @Nullable AccountRegion region) {}
+            @Nullable AccountRegion region,
+            @Nullable String pool) {}
 
     /** A copy as it was first reported. */
     public record UnknownCopy(Found found, long foundAtMillis) {
@@ -47,7 +49,7 @@ public final class UnknownCopies {
         }
     }
 
-    /** Replaces the unknown copies of a worker. */
+    /** Replaces the unknown copies on a worker's disk. */
     public record Report(WorkerId worker, List<Found> copies) implements Command {}
 
     /**
@@ -77,14 +79,16 @@ public final class UnknownCopies {
                 .command("ebs.discardUnknown", FeatureLevel.V5, Discard.class, UnknownCopies::discard);
     }
 
+    /** Those on a worker's disk. */
     public static Stream<UnknownCopy> on(View view, WorkerId worker) {
         return view.get(TABLE)
                 .streamFrom(new VolumeCopy.Key(worker, "", 0))
                 .map(Map.Entry::getValue)
-                .takeWhile(copy -> copy.key().worker().equals(worker));
+                .takeWhile(copy -> copy.key().worker().equals(worker))
+                .filter(copy -> copy.found().pool() == null);
     }
 
-    /** Those that the latest restore or recovery has left. Older ones have been passed over. */
+    /** Those that the latest restore or recovery has left on disks. Older ones have been passed over. */
     public static Stream<VolumeCopy.Key> recent(View view) {
         return foundAfter(view, LostHistory.lastBeginMillis(view));
     }
@@ -92,7 +96,7 @@ public final class UnknownCopies {
     public static Stream<VolumeCopy.Key> foundAfter(View view, long since) {
         return view.get(TABLE)
                 .values()
-                .filter(copy -> copy.foundAtMillis() > since)
+                .filter(copy -> copy.foundAtMillis() > since && copy.found().pool() == null)
                 .map(UnknownCopy::key);
     }
 
@@ -138,7 +142,7 @@ public final class UnknownCopies {
                         .toList(),
                 found.sizeGib(),
                 found.encrypted(),
-                null);
+                found.pool() == null ? null : new EbsVolume.Shared(found.pool(), tx.nowMillis(), false, null));
         Reply reply = VOLUMES.put(
                 tx,
                 row.withModel(new EbsVolume(
@@ -156,7 +160,7 @@ public final class UnknownCopies {
                 tx.put(COPIES, copy.as(Role.ABANDONED));
             }
         }
-        replace(tx, key, sizeGib, Role.CURRENT);
+        replace(tx, found, sizeGib, Role.CURRENT);
         return Reply.DONE;
     }
 
@@ -175,14 +179,14 @@ public final class UnknownCopies {
         if (unknown == null) {
             return notFound(discard.copy());
         }
-        replace(tx, discard.copy(), unknown.found().sizeGib(), Role.DELETING);
+        replace(tx, unknown.found(), unknown.found().sizeGib(), Role.DELETING);
         return Reply.DONE;
     }
 
     /** The worker's capacity is recorded by the next attachment. */
-    private static void replace(Tx tx, VolumeCopy.Key key, int sizeGib, Role role) {
-        tx.remove(TABLE, key);
-        tx.put(COPIES, new VolumeCopy(key, sizeGib, Integer.MAX_VALUE, role, null));
+    private static void replace(Tx tx, Found found, int sizeGib, Role role) {
+        tx.remove(TABLE, found.key());
+        tx.put(COPIES, new VolumeCopy(found.key(), sizeGib, Integer.MAX_VALUE, role, found.pool()));
     }
 
     private static Reply notFound(VolumeCopy.Key key) {

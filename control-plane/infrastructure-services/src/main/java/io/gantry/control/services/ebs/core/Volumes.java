@@ -165,6 +165,9 @@ public final class Volumes {
                 .toList()
                 .forEach(copy -> tx.remove(COPIES, copy.key()));
         UnknownCopies.on(tx, worker).toList().forEach(copy -> tx.remove(UnknownCopies.TABLE, copy.key()));
+        if (tx.get(UnknownImages.LISTED, worker) != null) {
+            tx.remove(UnknownImages.LISTED, worker);
+        }
     }
 
     static List<VolumeCopy> copies(View view, EbsVolume volume) {

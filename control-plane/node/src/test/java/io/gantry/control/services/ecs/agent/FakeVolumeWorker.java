@@ -9,6 +9,7 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
+import io.gantry.common.volume.PoolListing;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
@@ -46,6 +47,7 @@ public final class FakeVolumeWorker implements Outbound {
     public boolean holdsJobs;
     public boolean holdsUnmounts;
     public String cephProblem;
+    private final String pool;
     public List<String> images = List.of();
     private TestNode node;
     private final Map<String, AcsTask> started = new HashMap<>();
@@ -72,7 +74,8 @@ public final class FakeVolumeWorker implements Outbound {
                     "gantry.ebs.capacity-gib",
                     "" + capacityGib));
         }
-        List.of(capabilities).forEach(name -> attributes.put(name, ""));
+        List.of(capabilities).forEach(each -> attributes.put(each.split("=", -1)[0], each.replaceFirst("[^=]*=?", "")));
+        pool = attributes.get(GantryVolumeMessage.CEPH_POOL);
         node.submit(new InstanceCommand.RegisterWorker(
                 id, false, "default", attributes, List.of(), new Resources(4096, 8192), List.of(), null, List.of()));
         connect();
@@ -170,7 +173,15 @@ public final class FakeVolumeWorker implements Outbound {
                         .filter(_ -> !holdsJobs)
                         .map(job -> results.computeIfAbsent(job.id(), _ -> run(job)))
                         .toList(),
-                0));
+                0,
+                desired.poolRequest() == null || pool == null
+                        ? null
+                        : new PoolListing(
+                                desired.poolRequest(),
+                                pool,
+                                site.ceph.keySet().stream()
+                                        .map(key -> new PoolListing.Image(key, 1L << 30, false))
+                                        .toList())));
     }
 
     private Long releasedAt(DesiredVolume volume) {
