@@ -34,7 +34,7 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
         <java.release>25</java.release>
         <!-- The default suite: its own tag, or that of no other suite in scripts/suites.txt. -->
-        <groups>default | !(services | storage | ceph | databases | db-engines | multi-az | point-in-time | maintenance | queues | queue-faults | functions | tools | terraform5 | terraform6 | check | faults | stages | failover | hosts | https | proxies | vm | release | upgrades | slow | engines | fuzz | simulation | mutants1 | mutants2)</groups>
+        <groups>default | !(services | storage | ceph | databases | db-engines | multi-az | second-copy | point-in-time | maintenance | queues | queue-faults | functions | tools | terraform5 | terraform6 | check | faults | stages | failover | hosts | https | proxies | vm | release | upgrades | slow | engines | fuzz | simulation | mutants1 | mutants2)</groups>
 
         <awssdk.version>2.59.7</awssdk.version>
         <awssdk.codedeploy.version>2.40.2</awssdk.codedeploy.version>

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         name = "database",
         description = {
             "Measure a DB instance with pgbench.",
-            "Compares with the same image and settings in a plain container on the same disk."
+            "Compares with the same image and settings in plain containers on the same disk, with a synchronous standby unless on Ceph."
         })
 final class DatabaseBench implements Callable<Integer> {
     private static final String PASSWORD = "benchmark";
@@ -43,8 +43,18 @@ final class DatabaseBench implements Callable<Integer> {
             as_owner='setpriv --reuid 999 --regid 999 --clear-groups'
             echo "$0" >/tmp/password
             $as_owner initdb -D /data/db -U bench --pwfile /tmp/password --data-checksums --locale=en_US.utf8 >/dev/null
+            echo 'host replication all all md5' >>/tmp/gantry/hba.conf
             cat /tmp/gantry/engine.conf >>/data/db/postgresql.conf
             exec $as_owner postgres -D /data/db
+            """;
+
+    /** Runs in the plain container's network, and takes the name that the copied configuration waits for. */
+    private static final String PLAIN_STANDBY = """
+            chown 999 /data
+            as_owner='setpriv --reuid 999 --regid 999 --clear-groups'
+            name=$(grep ^synchronous_standby_names /tmp/gantry/engine.conf | cut -d"'" -f2)
+            $as_owner pg_basebackup -D /data/db -R -c fast -d "host=127.0.0.1 user=bench password=$0 application_name=$name"
+            exec $as_owner postgres -D /data/db -k /tmp -p 5433
             """;
 
     @Mixin
@@ -104,12 +114,15 @@ final class DatabaseBench implements Callable<Integer> {
         try (Scratch scratch = options.scratch()) {
             List<String> settings = ceph == null ? List.of() : ceph.settings();
             Path data = ceph == null ? scratch.file("plain") : scratch.directoryIn(ceph.plainDirectory);
-            var installation = LocalInstallation.start(scratch, settings, "up", 1, 1, "docker");
+            var installation = LocalInstallation.start(scratch, settings, "up", 1, ceph == null ? 2 : 1, "docker");
             String instance = startInstance(installation, "bench", archive ? 1 : 0);
             if (archive) {
                 report.add("stored for an idle day", "MB", List.of(idleBytesPerDay(installation) / 1e6), List.of());
             }
             String plain = archive ? startInstance(installation, "peer", 0) : startPlain(scratch, instance, data);
+            if (!archive && ceph == null) {
+                startPlainStandby(scratch, plain);
+            }
             pgbench(scratch, instance, "-i -q -s 10");
             pgbench(scratch, plain, "-i -q -s 10");
             for (var work : List.of(
@@ -174,7 +187,7 @@ final class DatabaseBench implements Callable<Integer> {
         return "Version=2014-10-31&DBInstanceIdentifier=" + instance + "&Action=";
     }
 
-    /** Returns the id of its container. */
+    /** Returns the id of its primary's container, which is the older one. */
     private String startInstance(LocalInstallation installation, String name, int retentionDays) throws Exception {
         var client = new AwsClient(installation.api());
         String named = named(name);
@@ -190,23 +203,26 @@ final class DatabaseBench implements Callable<Integer> {
             installation.scratch().atTheEnd(() -> deleteInstance(installation, named));
         }
         Poll.until("the instance", MAX_START_TIME, () -> {
-            if (client.query("rds", named + "DescribeDBInstances", "Message")
-                    .toString()
-                    .contains("CannotPull")) {
+            List<String> problems = client.query("rds", named + "DescribeDBInstances", "Message");
+            if (problems.toString().contains("CannotPull")) {
                 throw new Unprepared(
                         "The image cannot be pulled. Build it with: gantry images engines postgres:" + version);
             }
-            return client.query("rds", named + "DescribeDBInstances", "DBInstanceStatus")
-                    .contains("available");
+            return problems.isEmpty()
+                    && client.query("rds", named + "DescribeDBInstances", "DBInstanceStatus")
+                            .contains("available");
         });
         return docker(
-                installation.scratch(),
-                "ps",
-                "-q",
-                "-f",
-                "label=gantry.settings",
-                "-f",
-                "label=com.amazonaws.ecs.task-definition-family=gantry." + id.toLowerCase(Locale.ROOT));
+                        installation.scratch(),
+                        "ps",
+                        "-q",
+                        "-f",
+                        "label=gantry.settings",
+                        "-f",
+                        "label=com.amazonaws.ecs.task-definition-family=gantry." + id.toLowerCase(Locale.ROOT))
+                .lines()
+                .toList()
+                .getLast();
     }
 
     /** Wiping the installation would leave the volume's image in Ceph. */
@@ -243,6 +259,23 @@ final class DatabaseBench implements Callable<Integer> {
 
         docker(scratch, "exec", plain, "sh", "-c", "until pg_isready -q -h 127.0.0.1; do sleep 1; done");
         return plain;
+    }
+
+    private static void startPlainStandby(Scratch scratch, String plain) throws Exception {
+        Containers.run(
+                scratch,
+                "--network=container:" + plain,
+                "--memory=1g",
+                "--shm-size=512m",
+                "--entrypoint=bash",
+                "-v",
+                scratch.file("settings") + ":/tmp/gantry",
+                "-v",
+                scratch.file("standby") + ":/data",
+                docker(scratch, "inspect", "-f", "{{.Image}}", plain),
+                "-ec",
+                PLAIN_STANDBY,
+                PASSWORD);
     }
 
     private double rate(Scratch scratch, String container, String arguments) throws IOException {

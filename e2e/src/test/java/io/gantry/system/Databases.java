@@ -114,10 +114,11 @@ final class Databases {
                         .noneMatch(each -> each.dbInstanceIdentifier().equals(name)));
     }
 
-    /** The running containers of an instance. */
+    /** The running containers of an instance, with a small standby last. */
     List<String> containers(String name) throws Exception {
         return sh(
-                        "docker ps -q -f label=gantry.settings -f label=com.amazonaws.ecs.task-definition-family=gantry.${1,,}",
+                        "docker ps --format '{{.Label \"gantry.small\"}} {{.ID}}' -f label=gantry.settings"
+                                + " -f label=com.amazonaws.ecs.task-definition-family=gantry.${1,,} | LC_ALL=C sort | cut -d' ' -f2",
                         describe(name).dbiResourceId())
                 .lines()
                 .toList();
@@ -164,7 +165,7 @@ docker ps --format '{{.ID}} {{.Label "com.amazonaws.ecs.task-definition-family"}
                 all -> all.size() == 2);
     }
 
-    /** The container of a PostgreSQL that is no standby. */
+    /** The container of an instance that is no standby. */
     String primary(String name) throws Exception {
         return primary(containers(name));
     }

@@ -30,6 +30,9 @@ final class EngineContainers implements AutoCloseable {
     private final String keyAndCertificate;
     private int revision;
 
+    /** The member that the next stamps name. */
+    int primary = 1;
+
     EngineContainers() throws Exception {
         keyAndCertificate = sh("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout - 2>/dev/null");
         sh("docker network create --internal $1", network);
@@ -129,7 +132,7 @@ final class EngineContainers implements AutoCloseable {
         /** Sends a desired state in which these variables, each {@code NAME=VALUE}, have changed. */
         Member tell(String... variables) throws Exception {
             set(variables);
-            stamp = "000000001-%015d-1".formatted(++revision);
+            stamp = "000000001-%015d-%d".formatted(++revision, primary);
             probe(ScriptCalls.probe(
                     stamp,
                     desired.entrySet().stream()

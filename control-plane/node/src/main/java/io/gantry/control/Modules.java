@@ -98,6 +98,7 @@ import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.oam.OamModule;
 import io.gantry.control.services.rds.RdsModule;
+import io.gantry.control.services.rds.controller.FinalArchives;
 import io.gantry.control.services.rds.core.DatabaseLifecycle;
 import io.gantry.control.services.rds.core.RdsState;
 import io.gantry.control.services.resourcegroups.ResourceGroupsModule;
@@ -247,8 +248,9 @@ public final class Modules implements Schema.Source {
 
     /** The services whose work an engine or a runtime does. */
     private static Stream<ServiceModule> onEngines(NodeContext node, TaskCommands tasks, NodeLogic.Choices choices) {
+        var finalArchives = new FinalArchives(tasks);
         return Stream.of(
-                new RdsModule(node, tasks, choices.dnsDomain()),
+                new RdsModule(node, tasks, finalArchives, choices.dnsDomain()),
                 new ElastiCacheModule(node, choices.tls(), choices.dnsDomain()),
                 new EnginesModule(
                         node,
@@ -258,7 +260,8 @@ public final class Modules implements Schema.Source {
                                         tasks, node.clock(), node.loops().leader()),
                                 new ServerSecrets(node, choices.tls())),
                         choices.engines().images(),
-                        SERVER_OWNERS),
+                        SERVER_OWNERS,
+                        finalArchives::isPending),
                 new SqsModule(node, tasks, choices.engines()),
                 new LambdaModule(
                         node,

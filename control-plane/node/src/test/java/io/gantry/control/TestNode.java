@@ -151,7 +151,11 @@ public final class TestNode {
         ProbeTransport transport = (region, task, update, timeout) ->
                 (probes == null ? own.prober().transport() : probes).probe(region, task, update, timeout);
         return new EnginesModule(
-                context, new Prober(context, transport, own.prober().secrets()), own.images(), own.owners());
+                context,
+                new Prober(context, transport, own.prober().secrets()),
+                own.images(),
+                own.owners(),
+                own.delaysStop());
     }
 
     /** A node that starts now from a backup of this one. */

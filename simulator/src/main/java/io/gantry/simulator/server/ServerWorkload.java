@@ -85,7 +85,8 @@ public final class ServerWorkload implements Workload {
                 node,
                 new Prober(node, new SimulatedProbes(world, engines, node), _ -> Map.of()),
                 real.images(),
-                real.owners());
+                real.owners(),
+                real.delaysStop());
     }
 
     /** All queues share one server, so there is only one. */

@@ -10,6 +10,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.rds.api.RdsOperations;
 import io.gantry.control.services.rds.controller.ArchiveController;
+import io.gantry.control.services.rds.controller.FinalArchives;
 import io.gantry.control.services.rds.core.Archive;
 import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.DatabaseLifecycle;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Wires RDS. The engines' controller runs its servers and its lifecycle. */
 public record RdsModule(
-        NodeContext node, TaskCommands commands, @Nullable String dnsDomain) implements ServiceModule {
+        NodeContext node,
+        TaskCommands commands,
+        FinalArchives finalArchives,
+        @Nullable String dnsDomain) implements ServiceModule {
     private static final int MAX_WAL_TRANSFERS = 3;
 
     @Override
@@ -40,7 +44,7 @@ public record RdsModule(
                         Duration.ofSeconds(1),
                         new DatabaseLifecycle()::isUsed,
                         false,
-                        () -> new ArchiveController(commands, transfers))));
+                        () -> new ArchiveController(commands, transfers, finalArchives))));
     }
 
     @Override

@@ -27,7 +27,7 @@ public final class TestCaches {
                     old.told(),
                     true,
                     view.spec().intent().failovers(),
-                    new Server.Status(view.spec().fingerprint(), null, null, false, true, 0, false));
+                    new Server.Status(view.spec().fingerprint(), null, null, false, true, 0, false, 0, false));
             if (view.row() != null && !next.equals(old)) {
                 node.submit(new ResourceCommands.PutResource(view.row().withModel(next)));
             }

@@ -222,7 +222,7 @@ final class RestoredServersTest {
     void anUnchangedDatabaseWaitsForNoOtherWorker() {
         restore(backup, first);
 
-        assertThat(server().server().roles()).isEqualTo(Roles.FIRST);
+        assertThat(server().server().roles()).isEqualTo(Roles.FIRST.withStandby(2));
         assertThat(database().dbInstanceStatus()).isEqualTo("available");
     }
 
@@ -324,9 +324,11 @@ final class RestoredServersTest {
         State early = backupBeforePlacement();
         FakeVolumeWorker host = hostOf(server().primary());
 
+        var ofStandby = List.copyOf(otherThan(host).disk.keySet());
+
         restore(early, otherThan(host));
 
-        assertThat(otherThan(host).disk).isEmpty();
+        assertThat(otherThan(host).disk.keySet()).hasSameElementsAs(ofStandby);
         host.connectTo(node);
         pass();
         assertThat(hostOf(server().primary())).isSameAs(host);

@@ -97,10 +97,8 @@ final class PointInTimeTest {
     @Test
     void rejectsWhatCannotBeRestored() {
         create("maria", "mariadb", 1);
-        create("none", "postgres", 0);
         assertThatThrownBy(() -> restore("maria", null))
                 .hasMessageContaining("only PostgreSQL to a point in time, not mariadb");
-        assertThatThrownBy(() -> restore("none", null)).hasMessageContaining("BackupRetentionPeriod of 0");
         assertThatThrownBy(() -> restore("shop", null)).hasMessageContaining("no complete daily snapshot");
         assertThat(shop().latestRestorableTime()).isNull();
         Instant before = now();

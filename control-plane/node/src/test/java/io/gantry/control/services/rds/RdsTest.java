@@ -56,8 +56,6 @@ final class RdsTest {
                         r -> r.engine("oracle-ee"),
                         "EngineVersion 9.6",
                         r -> r.engineVersion("9.6"),
-                        "MultiAZ",
-                        r -> r.engine("mysql").multiAZ(true),
                         "EnableIAMDatabaseAuthentication",
                         r -> r.enableIAMDatabaseAuthentication(true),
                         "NetworkType",
@@ -192,7 +190,7 @@ final class RdsTest {
     }
 
     @Test
-    void aClusterIsAvailableWithoutAnInstanceAndOneOfMysqlHasNoReaders() {
+    void aClusterIsAvailableWithoutAnInstanceAndHasAtMostTwo() {
         assertThat(rds.createDBCluster(r -> r.dbClusterIdentifier("c")
                                 .engine("aurora-mysql")
                                 .engineVersion("8.0.mysql_aurora.3.08.0")
@@ -206,7 +204,8 @@ final class RdsTest {
                 .engine("aurora-mysql")
                 .dbInstanceClass("db.serverless"));
         add.accept("writer");
-        assertThatThrownBy(() -> add.accept("reader")).hasMessageContaining("Readers");
+        add.accept("reader");
+        assertThatThrownBy(() -> add.accept("third")).hasMessageContaining("at most two instances");
         assertThatThrownBy(() ->
                         rds.deleteDBCluster(r -> r.dbClusterIdentifier("c").skipFinalSnapshot(true)))
                 .hasMessageContaining("still has");

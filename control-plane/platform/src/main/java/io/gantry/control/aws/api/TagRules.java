@@ -94,6 +94,9 @@ public final class TagRules {
                     !key.equals(VolumeKey.STORAGE_TAG)
                             || List.of("local", "ceph").contains(tag.getValue()),
                     "The tag " + VolumeKey.STORAGE_TAG + " must be local or ceph.");
+            invalid.unless(
+                    !key.equals("gantry:standby") || List.of("on", "off").contains(tag.getValue()),
+                    "The tag gantry:standby must be on or off.");
             if (valid.put(key, tag.getValue()) != null && repeatedKey != null) {
                 throw repeatedKey.apply("Duplicate tag key '" + key + "'.");
             }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class ServerController implements RegionLoop.Step {
     private final List<ServerOwner> owners;
     private final Prober prober;
     private final Map<Engine.Version, String> images;
+    private final Predicate<ServerView> delaysStop;
     private final Map<String, Progress> servers = new HashMap<>();
     private List<ServerView> views = List.of();
     private long viewedSequence = -1;
@@ -83,7 +85,12 @@ public final class ServerController implements RegionLoop.Step {
         long changedAtMillis;
     }
 
-    public ServerController(List<ServerOwner> owners, Prober prober, Map<Engine.Version, String> images) {
+    public ServerController(
+            List<ServerOwner> owners,
+            Prober prober,
+            Map<Engine.Version, String> images,
+            Predicate<ServerView> delaysStop) {
+        this.delaysStop = delaysStop;
         this.owners = owners;
         this.prober = prober;
         this.images = images;
@@ -105,7 +112,8 @@ public final class ServerController implements RegionLoop.Step {
             Progress progress = servers.computeIfAbsent(view.spec().id(), _ -> new Progress());
             if (progress.provisioning.isDone()
                     && progress.provisionedSequence != viewedSequence
-                    && (progress.complaint == null || millis() >= progress.retryAtMillis)) {
+                    && (progress.complaint == null || millis() >= progress.retryAtMillis)
+                    && !delaysStop.test(view)) {
                 progress.provisioning = provision(scope, view, progress);
             }
             if (progress.supervising.isDone() && isDue(view, progress)) {

@@ -13,7 +13,19 @@ public final class Failover {
     /** Longer than a snapshot may freeze a volume by default. */
     static final long MAX_UNFLUSHED_SECONDS = 90;
 
+    /** Long enough for an engine to restart, which a small standby leaves it time for. */
+    private static final long MAX_RESTART_MILLIS = 120_000;
+
     private Failover() {}
+
+    /** For how long the primary of a server may be down before its standby takes over. */
+    public static long maxDownMillis(ServerView view) {
+        return view.spec().recovery() == ServerSpec.Recovery.STANDBY
+                        || view.spec().holdsQueues()
+                        || view.primary().isLost(Long.MAX_VALUE)
+                ? MAX_SILENCE_MILLIS
+                : MAX_RESTART_MILLIS;
+    }
 
     /**
      * The roles after a round.
@@ -22,12 +34,17 @@ public final class Failover {
      * @param standbyLost whether the standby must be replaced
      */
     public static Roles next(
-            Server server, Observation seen, boolean wantsStandby, boolean forced, boolean standbyLost) {
+            Server server,
+            Observation seen,
+            boolean wantsStandby,
+            boolean forced,
+            boolean standbyLost,
+            long maxDownMillis) {
         Roles roles = server.roles();
         Report primary = seen.primary();
         Report standby = seen.standby();
         // A primary that only the control plane cannot reach still serves.
-        boolean failed = seen.downMillis() >= MAX_SILENCE_MILLIS && !standby.is("reaches_primary");
+        boolean failed = seen.downMillis() >= maxDownMillis && !standby.is("reaches_primary");
         if (roles.replication() == Replication.IN_SYNC
                 && standby.is("following")
                 && (forced
@@ -61,7 +78,7 @@ public final class Failover {
                 if (roles.standby() == 0 || standbyLost) {
                     yield roles.withStandby(roles.lastMember() + 1);
                 }
-                yield primary.is("streaming") ? roles.with(Replication.CATCHING_UP) : roles;
+                yield primary.is("streaming") && standby.is("following") ? roles.with(Replication.CATCHING_UP) : roles;
             }
         };
     }

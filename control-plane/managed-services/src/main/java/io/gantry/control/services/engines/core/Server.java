@@ -20,6 +20,8 @@ public record Server(Roles roles, long revision, String told, boolean initialize
      * @param hadStandby whether a standby was in sync since one was asked for
      * @param neededGib the size that its data would fill to three quarters; 0 if its volume has that
      * @param awaitsUnknownStandby whether only a standby that may be on an unknown worker keeps its roles unverified
+     * @param servedEpoch the latest epoch in which its primary has served
+     * @param singleCopy whether it has no standby that is in sync, and will not have one within moments
      */
     public record Status(
             String applied,
@@ -28,8 +30,10 @@ public record Server(Roles roles, long revision, String told, boolean initialize
             boolean pendingRestart,
             boolean hadStandby,
             int neededGib,
-            boolean awaitsUnknownStandby) {
-        public static final Status NEW = new Status("", null, null, false, false, 0, false);
+            boolean awaitsUnknownStandby,
+            int servedEpoch,
+            boolean singleCopy) {
+        public static final Status NEW = new Status("", null, null, false, false, 0, false, 0, false);
     }
 
     /** The revision of a stamp under which commits wait for a standby is a multiple of this, and no other is. */

@@ -15,6 +15,7 @@ import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -42,6 +43,29 @@ public record ServerCopy(State state, String serverId, int number) {
     public static boolean canRunOn(Worker worker) {
         return worker.attributes().containsKey(InstanceHosts.VOLUMES)
                 && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE));
+    }
+
+    /** The primary of a server, also of one that has no row yet. */
+    public static ServerCopy primaryOf(State state, String serverId) {
+        Resource<Server> row = EngineState.SERVERS.find(state, serverId);
+        return new ServerCopy(
+                state, serverId, (row == null ? Roles.FIRST : row.model().roles()).primary());
+    }
+
+    /** Whether the pool has a worker for a standby of this member. One that is lost may return, so it counts. */
+    public boolean hasSecondWorker() {
+        Worker first = worker();
+        int needed = first == null ? 2 : 1;
+        return ClusterState.of(state)
+                        .workers()
+                        .values()
+                        .filter(worker -> worker.status() == Worker.Status.ACTIVE
+                                && FargatePool.contains(state, worker)
+                                && canRunOn(worker)
+                                && (first == null || !worker.id().equals(first.id())))
+                        .limit(needed)
+                        .count()
+                == needed;
     }
 
     public ServiceKey key() {

@@ -138,7 +138,10 @@ public record ServerSpec(
     /** What happens when its worker is lost. */
     public enum Recovery {
         WAIT,
+        /** A standby of the same size takes over within seconds. */
         STANDBY,
+        /** A standby that reserves little memory takes over once the worker counts as lost. */
+        SMALL_STANDBY,
         START_EMPTY
     }
 
@@ -159,6 +162,10 @@ public record ServerSpec(
         return version.engine() == Engine.VALKEY;
     }
 
+    public boolean wantsStandby() {
+        return recovery == Recovery.STANDBY || recovery == Recovery.SMALL_STANDBY;
+    }
+
     /** Whether it holds the messages of SQS. */
     public boolean holdsQueues() {
         return owner.startsWith("sqs.");
@@ -170,7 +177,7 @@ public record ServerSpec(
         return storage == null ? Map.of() : Map.of(VolumeStorage.TAG, storage);
     }
 
-    /** Changes whenever the server has something to do. */
+    /** Changes whenever the server has something to do that its owner has asked for. */
     public String fingerprint() {
         return digest(
                 version,
@@ -182,7 +189,7 @@ public record ServerSpec(
                 network,
                 access,
                 parameters,
-                recovery,
+                recovery == Recovery.SMALL_STANDBY ? Recovery.WAIT : recovery,
                 logGroup + Objects.toString(nodes, ""));
     }
 

@@ -16,9 +16,11 @@ public final class EngineFiles {
 
     /** The program of an engine's container. It must fit into a task definition, which has at most 64 KiB. */
     public static String script(Engine engine) {
-        Stream<String> parts = engine == Engine.POSTGRES
-                ? Stream.of("postgres-roles", "postgres-replication", "postgres-archive")
-                : Stream.empty();
+        Stream<String> parts = switch (engine) {
+            case POSTGRES -> Stream.of("replication", "postgres-roles", "postgres-replication", "postgres-archive");
+            case MYSQL, MARIADB -> Stream.of("replication", "mysql-copy", "mysql-replication");
+            default -> Stream.empty();
+        };
         return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "probe", "supervisor"))
                 .map(name -> resource(name + ".sh"))
                 .collect(Collectors.joining());

@@ -53,7 +53,7 @@ final class EngineServices {
             all.add("ec2InstanceId != " + host.instanceId());
         } else if (host != null
                 && member.number() == roles.primary()
-                && view.spec().recovery() == ServerSpec.Recovery.STANDBY
+                && ServerDrains.awaitsStandby(view)
                 && task != null
                 && task.wanted()) {
             // With no other place, a drain leaves the primary running until it has handed over.

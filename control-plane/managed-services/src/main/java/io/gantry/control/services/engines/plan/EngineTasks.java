@@ -16,7 +16,9 @@ import software.amazon.awssdk.services.ecs.model.Volume;
 final class EngineTasks {
     static final String VOLUME = "data";
     private static final String DIGEST_LABEL = "gantry.settings";
+    private static final String SMALL_LABEL = "gantry.small";
     private static final int STOP_SECONDS = 600;
+    private static final int SMALL_CPU_UNITS = 64;
 
     private EngineTasks() {}
 
@@ -31,6 +33,23 @@ final class EngineTasks {
                                 .get(DIGEST_LABEL));
     }
 
+    /** Whether it is the definition of a small standby. */
+    static boolean isSmall(@Nullable TaskDefinitionRow row) {
+        return row != null
+                && row.definition()
+                        .containerDefinitions()
+                        .getFirst()
+                        .dockerLabels()
+                        .containsKey(SMALL_LABEL);
+    }
+
+    /** What an engine needs to follow a primary. Its tables of connections and locks grow with the class. */
+    private static int smallMib(ServerSpec spec) {
+        int needed = spec.version().engine() == Engine.POSTGRES ? 128 : 256;
+        int full = spec.size().memoryMib();
+        return Math.min(full, Math.max(needed, full / 128));
+    }
+
     private static String digest(ServerSpec spec) {
         return ServerSpec.digest(
                 spec.size().cpuUnits(),
@@ -41,14 +60,20 @@ final class EngineTasks {
 
     /**
      * Takes the operator's image, if there is one. There is no health check, which could interrupt a crash recovery.
+     *
+     * @param small whether it reserves little, and has small buffers. Its files may still be cached up to the full size
      */
-    static RegisterTaskDefinitionRequest definition(ServerSpec spec, @Nullable String image, String region) {
+    static RegisterTaskDefinitionRequest definition(
+            ServerSpec spec, @Nullable String image, String region, boolean small) {
         Engine engine = spec.version().engine();
         var variables = new TreeMap<>(Map.of(
                 "GANTRY_SCRIPT", EngineFiles.script(engine), "GANTRY_ENGINE", engine.id(), "GANTRY_SERVER", spec.id()));
         // A new server and each reboot take the newest image.
         variables.put(
                 ManagedTasks.IMAGE_REFRESH, spec.id() + '/' + spec.intent().restarts());
+        if (small) {
+            variables.put("GANTRY_BUFFER_MIB", Integer.toString(smallMib(spec) / 4));
+        }
         var container = spec.version()
                 .container(image, variables)
                 .user(engine == Engine.POSTGRES ? "0" : "999:999")
@@ -67,6 +92,13 @@ final class EngineTasks {
                         .build())
                 .restartPolicy(policy -> policy.enabled(true).restartAttemptPeriod(60))
                 .stopTimeout(STOP_SECONDS);
+        if (small) {
+            container
+                    .dockerLabels(Map.of(DIGEST_LABEL, digest(spec), SMALL_LABEL, "true"))
+                    .cpu(Math.min(SMALL_CPU_UNITS, spec.size().cpuUnits()))
+                    .memory(spec.size().memoryMib())
+                    .memoryReservation(smallMib(spec));
+        }
         String group = spec.logGroup();
         if (group != null) {
             container.logConfiguration(logs -> logs.logDriver("awslogs")
@@ -85,7 +117,7 @@ final class EngineTasks {
         return RegisterTaskDefinitionRequest.builder()
                 .family(spec.id())
                 .networkMode("awsvpc")
-                .memory(Integer.toString(spec.size().memoryMib()))
+                .memory(small ? null : Integer.toString(spec.size().memoryMib()))
                 .containerDefinitions(container.build())
                 .volumes(Volume.builder().name(VOLUME).configuredAtLaunch(true).build())
                 .build();

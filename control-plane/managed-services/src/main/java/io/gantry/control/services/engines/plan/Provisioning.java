@@ -35,7 +35,9 @@ import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.route53.core.ServiceName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -118,21 +120,27 @@ public final class Provisioning {
                     .map(row -> new PutResource(row.withTags(Managed.TAGS)))
                     .toList());
         }
-        List<TaskDefinitionRow> definitions = definitions();
-        TaskDefinitionRow current = definitions.stream()
-                .filter(row -> EngineTasks.matches(row, spec))
-                .findFirst()
-                .orElse(null);
-        if (current == null) {
-            commands.add(ManagedServices.register(EngineTasks.definition(
-                    spec, image, Check.present(state.realm(), "realm").region())));
-        }
+        var sizes = new MemberSizes(view);
         List<Integer> members = view.server().roles().members();
-        if (current != null && commands.isEmpty()) {
-            members.forEach(number -> run(view.member(number), current.key(), deployment));
+        List<TaskDefinitionRow> definitions = definitions();
+        Map<Boolean, TaskDefinitionKey> bySmallness = definitions.stream()
+                .filter(row -> EngineTasks.matches(row, spec))
+                .collect(Collectors.toMap(EngineTasks::isSmall, TaskDefinitionRow::key, (first, _) -> first));
+        Stream.concat(Stream.of(false), members.stream().map(view::member).map(sizes::wantsSmall))
+                .distinct()
+                .filter(small -> !bySmallness.containsKey(small))
+                .forEach(small -> commands.add(ManagedServices.register(EngineTasks.definition(
+                        spec, image, Check.present(state.realm(), "realm").region(), small))));
+        if (commands.isEmpty()) {
+            members.stream()
+                    .map(view::member)
+                    .forEach(member -> run(
+                            member,
+                            Check.present(bySmallness.get(sizes.wantsSmall(member)), member.key()),
+                            deployment));
             if (view.isApplied()) {
                 definitions.stream()
-                        .filter(row -> !row.key().equals(current.key()))
+                        .filter(row -> !bySmallness.containsValue(row.key()))
                         .forEach(this::delete);
             }
         }

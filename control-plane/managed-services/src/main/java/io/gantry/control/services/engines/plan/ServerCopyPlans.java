@@ -30,6 +30,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Plans what all engines' services and volumes have in common. */
 public final class ServerCopyPlans {
+    static final int PRIORITY = 100;
+
     private ServerCopyPlans() {}
 
     /** Its task has no lease, and is not preempted. */
@@ -41,7 +43,7 @@ public final class ServerCopyPlans {
                         GantryTag.FENCING.key(),
                         "off",
                         GantryTag.PRIORITY.key(),
-                        "100")),
+                        Integer.toString(PRIORITY))),
                 Tag::builder);
     }
 

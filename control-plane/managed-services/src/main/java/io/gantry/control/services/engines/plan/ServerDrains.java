@@ -34,9 +34,28 @@ public record ServerDrains(List<ServerOwner> owners) {
         return worker != null && worker.status() == Worker.Status.DRAINING;
     }
 
+    /** Whether a drain waits for the standby. An engine that does not serve would never get a small one. */
+    static boolean awaitsStandby(ServerView view) {
+        Server server = view.server();
+        return switch (view.spec().recovery()) {
+            case STANDBY -> true;
+            case SMALL_STANDBY ->
+                server.roles().replication() == Roles.Replication.IN_SYNC
+                        || (server.status().servedEpoch() > 0 && server.status().fault() == null);
+            case WAIT, START_EMPTY -> false;
+        };
+    }
+
+    /** Whether the primary must leave its worker, and the standby need not. */
+    static boolean mustLeave(ServerView view) {
+        return isDraining(view.primary()) && !isDraining(view.standby());
+    }
+
     /** Whether the primary should hand over to its standby, as soon as that is in sync. */
     static boolean wantsHandover(ServerView view) {
-        return isDraining(view.primary()) && !isDraining(view.standby());
+        return mustLeave(view)
+                && (view.spec().recovery() != ServerSpec.Recovery.SMALL_STANDBY
+                        || new MemberSizes(view).isSettled(view.standby()));
     }
 
     /** The servers of one account and region, by the service of each member. */
@@ -64,10 +83,7 @@ public record ServerDrains(List<ServerOwner> owners) {
     /** What a running primary with a standby waits for, as a sentence without its subject; null for other members. */
     public static @Nullable String handoverStatus(ServerView view, ServiceKey member) {
         Task task = view.primary().task();
-        if (view.spec().recovery() != ServerSpec.Recovery.STANDBY
-                || !view.primary().key().equals(member)
-                || task == null
-                || !task.wanted()) {
+        if (!awaitsStandby(view) || !view.primary().key().equals(member) || task == null || !task.wanted()) {
             return null;
         }
         if (isDraining(view.standby())) {
@@ -84,8 +100,7 @@ public record ServerDrains(List<ServerOwner> owners) {
     public List<Command> simulate(State state, LongSupplier deployment) {
         return views(state)
                 .filter(view -> view.row() != null
-                        && (view.spec().recovery() == ServerSpec.Recovery.STANDBY
-                                || view.spec().holdsQueues()))
+                        && (view.spec().wantsStandby() || !view.spec().isCache()))
                 .flatMap(view -> simulate(view, deployment))
                 .toList();
     }
@@ -93,8 +108,7 @@ public record ServerDrains(List<ServerOwner> owners) {
     private static Stream<Command> simulate(ServerView view, LongSupplier deployment) {
         Resource<Server> row = Check.present(view.row(), "row");
         Task standby = view.standby().task();
-        if (view.spec().recovery() != ServerSpec.Recovery.STANDBY
-                && view.standby().service() != null) {
+        if (!view.spec().wantsStandby() && view.standby().service() != null) {
             return Stream.concat(
                     Stream.of(new ResourceCommands.PutResource(
                             row.withModel(row.model().with(row.model().roles().withStandby(0))))),

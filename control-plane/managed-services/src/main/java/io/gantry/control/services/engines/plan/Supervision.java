@@ -27,7 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the next row of a server from the reports of its members. */
 public final class Supervision {
-    private static final long STANDBY_REPLACEMENT_MILLIS = 600_000;
+    private static final long MAX_REPLACEMENT_DELAY_MILLIS = 600_000;
+    private static final long COPIED_BYTES_PER_MILLI = 50_000;
+
+    /** How long a small standby may take to get in sync before its server goes on as a single copy. */
+    private static final long MAX_SYNC_MILLIS = 120_000;
+
     private static final long MAX_UNREPORTED_DOWN_MILLIS = 15_000;
 
     private Supervision() {}
@@ -96,6 +101,7 @@ public final class Supervision {
         Worker standbyHost = view.standby().worker();
         boolean forced = spec.intent().failovers() > server.failovers();
         Task standbyTask = view.standby().task();
+        Task primaryTask = view.primary().task();
         Roles next;
         boolean rescues = forced && view.primary().isLost(0);
         if (spec.holdsQueues() && view.primary().isLost(0) && seen.standby().lacksData()) {
@@ -105,19 +111,20 @@ public final class Supervision {
             next = Failover.rescue(roles, seen);
         } else if (standbyTask != null
                 && !standbyTask.wanted()
-                && ServerDrains.isDraining(view.standby())
+                && (ServerDrains.isDraining(view.standby()) || (primaryTask != null && primaryTask.wanted()))
                 && seen.primary().is("ready")) {
-            // Commits need not wait until the silence of a standby that moves is noticed.
+            // Commits need not wait until the silence of a standby that moves or is resized is noticed.
             next = roles.with(Replication.ASYNCHRONOUS);
         } else {
             next = Failover.next(
                     server,
                     seen,
-                    spec.recovery() == ServerSpec.Recovery.STANDBY,
+                    spec.wantsStandby(),
                     forced || ServerDrains.wantsHandover(view) || isCutOff(view, seen),
-                    view.standby().isLost(nowMillis - (spec.holdsQueues() ? 0 : STANDBY_REPLACEMENT_MILLIS))
+                    view.standby().isLost(nowMillis - replacementDelayMillis(spec, seen))
                             || (standbyHost != null
-                                    && standbyHost.equals(view.primary().worker())));
+                                    && standbyHost.equals(view.primary().worker())),
+                    Failover.maxDownMillis(view));
         }
         return new Server(
                 next,
@@ -132,6 +139,17 @@ public final class Supervision {
                         ? server.failovers()
                         : spec.intent().failovers(),
                 server.status());
+    }
+
+    /** A lost standby may return, so it is awaited for about as long as a new copy would take. */
+    private static long replacementDelayMillis(ServerSpec spec, Observation seen) {
+        long bytes = seen.primary().number("volume_used_bytes");
+        if (spec.holdsQueues()) {
+            return 0;
+        }
+        return bytes < 0
+                ? MAX_REPLACEMENT_DELAY_MILLIS
+                : Math.min(MAX_REPLACEMENT_DELAY_MILLIS, bytes / COPIED_BYTES_PER_MILLI);
     }
 
     /**
@@ -169,6 +187,8 @@ public final class Supervision {
                         old.pendingRestart(),
                         old.hadStandby() && !forced,
                         0,
+                        false,
+                        0,
                         false));
     }
 
@@ -182,7 +202,15 @@ public final class Supervision {
             message = "Its data cannot be reached, so there can be no final snapshot.";
         }
         return new Server.Status(
-                stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby(), 0, false);
+                stopped ? view.spec().fingerprint() : "",
+                null,
+                message,
+                false,
+                old.hadStandby(),
+                0,
+                false,
+                old.servedEpoch(),
+                old.singleCopy());
     }
 
     private static Server.Status running(
@@ -191,12 +219,24 @@ public final class Supervision {
                 view.spec().isCache() && view.row() != null ? new CacheFailover(view, seen, nowMillis) : null;
         Server.Status old = server.status();
         Report primary = seen.primary();
-        boolean wantsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
+        var sizes = new MemberSizes(view);
+        boolean wantsStandby = view.spec().wantsStandby();
+        boolean needsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
         boolean inSync = server.roles().replication() == Replication.IN_SYNC;
-        boolean hadStandby = wantsStandby && (inSync || old.hadStandby());
+        boolean hadStandby = needsStandby && ((inSync && !sizes.runsSmall(view.standby())) || old.hadStandby());
+        boolean isDatabase = !view.spec().isCache()
+                && !view.spec().holdsQueues()
+                && FeatureLevel.V5.isIn(view.state().level());
+        boolean singleCopy = isDatabase
+                && !inSync
+                && (old.singleCopy() || !wantsStandby || isStandbyLate(view, server, seen, nowMillis));
         boolean current = primary.is("ready") && primary.text("configured").equals(server.stamp());
         String applied = current
-                        && hadStandby == wantsStandby
+                        && hadStandby == needsStandby
+                        && (inSync
+                                || !isDatabase
+                                || singleCopy
+                                || !old.applied().isEmpty())
                         && server.failovers() == view.spec().intent().failovers()
                         && (cache == null || cache.isComplete())
                         && Provisioning.isComplete(view)
@@ -246,9 +286,16 @@ public final class Supervision {
             message = advice.forCache(cache);
         }
         if (message == null && wantsStandby && !inSync && server.initialized()) {
-            message = ("The standby is not in sync, so there can be no failover. "
+            message = ((needsStandby
+                                    ? "The standby is not in sync, so there can be no failover. "
+                                    : "Its second copy is not in sync, so a lost disk can lose commits. ")
                             + Objects.requireNonNullElse(
                                     view.standby().obstacle(), seen.standby().text("failure")))
+                    .strip();
+        }
+        if (primary.is("ready") && sizes.runsSmall(view.primary())) {
+            message = ("It has taken over with small buffers, and restarts at full size once its worker has room. "
+                            + Objects.requireNonNullElse(message, ""))
                     .strip();
         }
         return new Server.Status(
@@ -259,7 +306,16 @@ public final class Supervision {
                 hadStandby,
                 neededGib(view, primary),
                 server.roles().replication() == Replication.UNVERIFIED
-                        && new Verification(view, seen).awaitsUnknownStandby());
+                        && new Verification(view, seen).awaitsUnknownStandby(),
+                current && isDatabase ? server.roles().epoch() : old.servedEpoch(),
+                singleCopy);
+    }
+
+    /** The revision is the time at which the members were last told something new. */
+    private static boolean isStandbyLate(ServerView view, Server server, Observation seen, long nowMillis) {
+        return seen.primary().is("ready")
+                && (nowMillis - server.revision() >= MAX_SYNC_MILLIS
+                        || (view.standby().isEmpty() && view.standby().obstacle() != null));
     }
 
     /** It derives from the used bytes, so a report from before the volume grew asks for no further growth. */

@@ -25,7 +25,9 @@ import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.DatabaseServers;
 import io.gantry.control.services.rds.core.DbSnapshot;
 import io.gantry.control.services.rds.core.PendingChanges;
+import io.gantry.control.services.rds.core.RdsEngine;
 import io.gantry.control.services.rds.core.RdsState;
+import io.gantry.control.services.rds.core.Standbys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,16 +127,21 @@ record DatabaseApi(
     }
 
     private static void validateReader(RequestContext context, Resource<Database> cluster, ClusterMembers members) {
-        COMBINATION.unless(
-                cluster.model().engine().program() == Engine.POSTGRES,
-                "Gantry runs an Aurora MySQL cluster with one instance. Readers are not supported.");
+        requireReplication(context, cluster.model().engine());
         COMBINATION.unless(
                 members.all().size() == 1,
                 "Gantry runs an Aurora cluster with at most two instances, a writer and a reader.");
         COMBINATION.unless(
-                DatabaseServers.canServeReads(DatabaseServers.of(context.state(), cluster)),
+                Standbys.canServeReads(DatabaseServers.of(context.state(), cluster)),
                 "The cluster's instance was started by an earlier release of Gantry. Reboot it first.");
         ServerRequests.requireWorkers(context, 2, false);
+    }
+
+    private static void requireReplication(RequestContext context, RdsEngine engine) {
+        COMBINATION.unless(
+                engine.program() == Engine.POSTGRES
+                        || FeatureLevel.V5.isIn(context.state().level()),
+                "Gantry replicates " + engine.id() + " once all nodes run release 0.5.0.");
     }
 
     /** What a database is restored from. */
@@ -218,6 +225,9 @@ record DatabaseApi(
                         new Database(resourceId, settings, cluster, data, Intent.CREATE, null, null, null)),
                 settings,
                 commands);
+        if (settings.multiAZ()) {
+            requireReplication(context, Check.present(RdsEngine.find(settings.engine()), "engine"));
+        }
         ServerRequests.requireWorkers(context, settings.multiAZ() ? 2 : 1, settings.publiclyAccessible());
         return row;
     }
@@ -275,6 +285,12 @@ record DatabaseApi(
                                     .model()
                                     .vpcId()),
                     "Gantry does not move a database to another VPC. Restore a snapshot there.");
+            if (settings.multiAZ()) {
+                requireReplication(context, old.engine());
+                COMBINATION.unless(
+                        Standbys.canReplicate(DatabaseServers.of(context.state(), row)),
+                        "The instance was started by an earlier release of Gantry. Reboot it first.");
+            }
             ServerRequests.requireWorkers(
                     context,
                     settings.multiAZ() && !old.settings().multiAZ() ? 2 : 0,
@@ -385,7 +401,7 @@ record DatabaseApi(
         return server.server().roles().replication() == Roles.Replication.IN_SYNC || canRescue(server);
     }
 
-    /** After a restore, an instance that is not MultiAZ can have a standby too, or wait for one. */
+    /** An instance that is not MultiAZ can have a standby too, or wait for one after a restore. */
     private static boolean canRescue(ServerView server) {
         return (server.primary().isLost(0) && server.hasStandbyCopy())
                 || server.server().status().awaitsUnknownStandby();

@@ -142,8 +142,8 @@ final class DatabaseSettings {
                 engine.isAurora() == (isCluster || isMember),
                 "A DB cluster needs an Aurora engine, and an Aurora instance needs a DBClusterIdentifier.");
         COMBINATION.unless(
-                !settings.multiAZ() || engine == RdsEngine.POSTGRES,
-                "Gantry serves MultiAZ only for the engine postgres; it does not replicate " + engine.id() + '.');
+                !settings.multiAZ() || !engine.isAurora(),
+                "MultiAZ does not apply to Aurora. Give the cluster a second instance.");
         if (!isCluster && !(isMember && DatabaseServers.SERVERLESS.equals(settings.dbInstanceClass()))) {
             ServerRequests.validateClass("DBInstanceClass", "db.", settings.dbInstanceClass());
         }

@@ -84,8 +84,7 @@ record PointInTimeApi(DatabaseApi targets, RowKind<Database> sources) {
                 database.engine().program() == Engine.POSTGRES,
                 "Gantry restores only PostgreSQL to a point in time, not %s. Restore a snapshot instead."
                         .formatted(database.engine().id()));
-        NOT_ENABLED.unless(
-                database.settings().backupRetentionPeriod() > 0, "The source has a BackupRetentionPeriod of 0.");
+        NOT_ENABLED.unless(database.retentionDays(scope.state()) > 0, "The source has a BackupRetentionPeriod of 0.");
         return source;
     }
 

@@ -6,10 +6,8 @@ import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.stream.ExecSession;
 import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.rds.core.Archive;
 import io.gantry.control.services.rds.core.ArchiveState;
@@ -37,6 +35,7 @@ public final class ArchiveController implements RegionLoop.Step {
 
     private final TaskCommands commands;
     private final Semaphore transfers;
+    private final FinalArchives finalArchives;
     private final Map<TaskId, ExecSession> sessions = new ConcurrentHashMap<>();
 
     /** By server, when its next round is due; not complete while one runs. */
@@ -48,7 +47,8 @@ public final class ArchiveController implements RegionLoop.Step {
         Duration run() throws IOException;
     }
 
-    public ArchiveController(TaskCommands commands, Semaphore transfers) {
+    public ArchiveController(TaskCommands commands, Semaphore transfers, FinalArchives finalArchives) {
+        this.finalArchives = finalArchives;
         this.transfers = transfers;
         this.commands = commands;
     }
@@ -85,12 +85,7 @@ public final class ArchiveController implements RegionLoop.Step {
         Database database = row.model();
         ServerView server = DatabaseServers.of(state, row);
         Task task = server.primary().task();
-        Worker worker = server.primary().worker();
-        if (server.server().roles().replication() == Roles.Replication.UNVERIFIED
-                || task == null
-                || task.last() != Task.Status.RUNNING
-                || worker == null
-                || !worker.connected()) {
+        if (task == null || !FinalArchives.isReachable(server)) {
             return Optional.empty();
         }
         var script = new EngineScript(scope, commands, task, sessions);
@@ -102,11 +97,25 @@ public final class ArchiveController implements RegionLoop.Step {
                 return Duration.ZERO;
             });
         }
-        if (database.archives() && Backups.areTaken(server, database)) {
+        if (finalArchives.isPending(server)) {
+            // It does not wait for the pause after an ordinary round.
+            dueAtNanos.computeIfPresent(database.serverId(), (_, due) -> due.isDone() ? null : due);
+            return Optional.of(() -> {
+                boolean succeeded = false;
+                try {
+                    archiver.finish(row, server, script);
+                    succeeded = true;
+                } finally {
+                    finalArchives.ended(database.serverId(), task.id(), succeeded);
+                }
+                return Duration.ZERO;
+            });
+        }
+        if (database.archives(state) && Backups.areTaken(server, database)) {
             // A busy server must not write all that it can keep between two rounds.
             return Optional.of(() -> archiver.archive(row, server, script) > 2 ? EAGER : STEADY);
         }
-        return database.archives() || state.get(ArchiveState.ARCHIVES, database.serverId()) == null
+        return database.archives(state) || state.get(ArchiveState.ARCHIVES, database.serverId()) == null
                 ? Optional.empty()
                 : Optional.of(() -> {
                     archiver.stop(database.serverId(), script);

@@ -64,6 +64,23 @@ record Archiver(RegionLoop.Scope scope, WalStore store) {
         }
     }
 
+    /** Closes the engine to its users, and archives all that they have committed. */
+    void finish(Resource<Database> row, ServerView server, EngineScript script) throws IOException {
+        callIfDefined(script, "close_to_users");
+        archive(row, server, script);
+    }
+
+    /** The container of an earlier release lacks some functions. */
+    private static void callIfDefined(EngineScript script, String function) throws IOException {
+        try {
+            script.text(new byte[0], function);
+        } catch (IOException failure) {
+            if (!UNKNOWN_FUNCTION.equals(failure.getMessage())) {
+                throw failure;
+            }
+        }
+    }
+
     private static String problem(IOException failure) {
         if (failure instanceof StoreException) {
             return String.valueOf(failure.getMessage());
@@ -112,13 +129,7 @@ record Archiver(RegionLoop.Scope scope, WalStore store) {
 
     /** Lets the engine remove its WAL, and deletes the archive unless a restore reads it. */
     void stop(String server, EngineScript script) throws IOException {
-        try {
-            script.text(new byte[0], "release_wal");
-        } catch (IOException failure) {
-            if (!UNKNOWN_FUNCTION.equals(failure.getMessage())) {
-                throw failure;
-            }
-        }
+        callIfDefined(script, "release_wal");
         if (!ArchiveRetention.isRead(scope.state(), server)) {
             commit(new ArchiveState.Delete(server));
         }

@@ -43,7 +43,7 @@ public record BackupStatus(long snapshotAgeMillis, long lagMillis, long gapAgeMi
             messages.add("It has no daily snapshot of the last %d hours."
                     .formatted(Duration.ofMillis(snapshotAge).toHours()));
         }
-        if (!database.archives()) {
+        if (!database.archives(state)) {
             return new BackupStatus(snapshotAge, -1, -1, messages);
         }
         Archive archive = windows.archive();

@@ -59,7 +59,7 @@ public final class Backups {
 
     /** Whether a database is to be backed up now. */
     public static boolean areTaken(ServerView server, Database database) {
-        return database.settings().backupRetentionPeriod() > 0
+        return database.retentionDays(server.state()) > 0
                 && server.row() != null
                 && server.server().initialized()
                 && server.spec().intent().goal() == Intent.Goal.RUNNING;
@@ -71,8 +71,8 @@ public final class Backups {
                 "snap", Check.present(database.data(), name).passwords().admin() + name + nowMillis);
     }
 
-    static boolean isExpired(Resource<DbSnapshot> row, Database database, long nowMillis) {
-        return row.createdAtMillis() + database.settings().backupRetentionPeriod() * DAY_MILLIS <= nowMillis;
+    static boolean isExpired(Resource<DbSnapshot> row, int retentionDays, long nowMillis) {
+        return row.createdAtMillis() + retentionDays * DAY_MILLIS <= nowMillis;
     }
 
     /**
@@ -84,9 +84,9 @@ public final class Backups {
         State state = server.state();
         var settings = source.model().settings();
         Archive.Span span = ArchiveState.of(state, source.model().serverId()).last();
-        int days = settings.backupRetentionPeriod();
+        int days = source.model().retentionDays(state);
         long periodStart = automated.stream()
-                .filter(row -> span != null && days > 0 && isExpired(row, source.model(), nowMillis))
+                .filter(row -> span != null && days > 0 && isExpired(row, days, nowMillis))
                 .filter(row -> SNAPSHOTS.status(state, row).equals(ServerView.AVAILABLE))
                 .mapToLong(Resource::createdAtMillis)
                 .max()
@@ -99,8 +99,9 @@ public final class Backups {
                 days,
                 nowMillis));
         // One that precedes the archive would be followed by another at once.
-        boolean awaitsArchive =
-                source.model().archives() && span == null && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
+        boolean awaitsArchive = source.model().archives(state)
+                && span == null
+                && nowMillis < source.createdAtMillis() + ARCHIVE_WAIT_MILLIS;
         var current = automated.stream()
                 .filter(row -> span == null
                         || row.createdAtMillis() >= span.beganMillis()

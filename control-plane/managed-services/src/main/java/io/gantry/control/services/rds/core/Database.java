@@ -86,9 +86,17 @@ public record Database(
         return of == null ? null : ClusterMembers.slot(of, reader != null && reader.second());
     }
 
+    /** For how long its backups are kept. A single copy is backed up whatever it asks for. */
+    public int retentionDays(View view) {
+        Resource<Server> server = EngineState.SERVERS.find(view, serverId());
+        return Math.max(
+                settings.backupRetentionPeriod(),
+                server != null && server.model().status().singleCopy() ? 1 : 0);
+    }
+
     /** Whether its WAL is to be archived. */
-    public boolean archives() {
-        return engine().program() == Engine.POSTGRES && settings.backupRetentionPeriod() > 0;
+    public boolean archives(View view) {
+        return engine().program() == Engine.POSTGRES && retentionDays(view) > 0;
     }
 
     /** Null unless its server has yet to reach a point in time. */

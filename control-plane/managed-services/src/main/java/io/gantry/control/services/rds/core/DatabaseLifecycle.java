@@ -63,7 +63,8 @@ public final class DatabaseLifecycle implements ServerOwner {
                         nowMillis)));
         automated.values().stream()
                 .flatMap(List::stream)
-                .filter(row -> Backups.isExpired(row, row.model().source(), nowMillis))
+                .filter(row ->
+                        Backups.isExpired(row, row.model().source().settings().backupRetentionPeriod(), nowMillis))
                 .forEach(row -> commands.add(Backups.SNAPSHOTS.deletion(state, row)));
         return commands;
     }
@@ -120,8 +121,14 @@ public final class DatabaseLifecycle implements ServerOwner {
     }
 
     private static @Nullable Database automaticChange(ServerView server, Database database, long nowMillis) {
-        if (PendingChanges.areDue(database, nowMillis)) {
+        if (database.pending() != null && PendingChanges.isInWindow(database, nowMillis)) {
             return database.modified(database.wantedSettings(), null);
+        }
+        if (database.cluster() == null
+                && Standbys.awaitsRestart(server)
+                && server.status().equals(ServerView.AVAILABLE)
+                && PendingChanges.isInWindow(database, nowMillis)) {
+            return database.with(database.intent().restarted("maintenance"));
         }
         int gib = StorageGrowth.nextGib(server, database);
         return gib == database.settings().allocatedStorage()

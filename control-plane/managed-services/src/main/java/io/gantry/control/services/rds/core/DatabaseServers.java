@@ -5,7 +5,6 @@ import io.gantry.common.model.Resources;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
@@ -99,9 +98,7 @@ public final class DatabaseServers {
                         network,
                         access,
                         parameters,
-                        settings.multiAZ() || members.reader() != null
-                                ? ServerSpec.Recovery.STANDBY
-                                : ServerSpec.Recovery.WAIT,
+                        Standbys.recovery(state, row, members),
                         logGroup,
                         dimensions,
                         row.tags()));
@@ -109,19 +106,6 @@ public final class DatabaseServers {
 
     public static Map<String, String> parameters(View view, Database database) {
         return EngineState.parameters(view, RdsState.parameterGroupId(database));
-    }
-
-    /** False while it has the script of a release whose standby serves no reads. */
-    public static boolean canServeReads(ServerView server) {
-        var service = server.primary().service();
-        var row = service == null
-                ? null
-                : ClusterState.of(server.state())
-                        .taskDefinitions()
-                        .get(service.primary().taskDefinition());
-        return row == null
-                || row.definition().containerDefinitions().getFirst().environment().stream()
-                        .anyMatch(variable -> variable.value().contains("hot_standby_options"));
     }
 
     /** The writer's and the reader's endpoint. */

@@ -29,13 +29,12 @@ public record PendingChanges(@Nullable String instanceClass, List<String> logExp
     }
 
     /** Release 0.4.0 stored any text as a window. One that is not valid counts as the default. */
-    static boolean areDue(Database database, long nowMillis) {
+    static boolean isInWindow(Database database, long nowMillis) {
         MaintenanceWindow window =
                 MaintenanceWindow.parse(Objects.toString(database.settings().preferredMaintenanceWindow(), ""));
-        return database.pending() != null
-                && (window == null || window.length().isZero()
-                                ? Check.present(MaintenanceWindow.parse(MaintenanceWindow.DEFAULT), "window")
-                                : window)
-                        .contains(nowMillis);
+        return (window == null || window.length().isZero()
+                        ? Check.present(MaintenanceWindow.parse(MaintenanceWindow.DEFAULT), "window")
+                        : window)
+                .contains(nowMillis);
     }
 }

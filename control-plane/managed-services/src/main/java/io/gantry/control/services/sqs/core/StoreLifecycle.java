@@ -15,9 +15,6 @@ import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcConfig;
 import io.gantry.control.services.ec2.core.VpcRows;
-import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.FargatePool;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
@@ -122,22 +119,6 @@ public final class StoreLifecycle implements ServerOwner {
     }
 
     /** Whether a worker besides that of the primary can hold a member. A draining one cannot. */
-    private static boolean hasSecondWorker(State state, String storeId) {
-        ServerCopy primary = primary(state, storeId);
-        Worker first = primary == null ? null : primary.worker();
-        int needed = first == null ? 2 : 1;
-        return ClusterState.of(state)
-                        .workers()
-                        .values()
-                        .filter(worker -> worker.status() == Worker.Status.ACTIVE
-                                && FargatePool.contains(state, worker)
-                                && ServerCopy.canRunOn(worker)
-                                && (first == null || !worker.id().equals(first.id())))
-                        .limit(needed)
-                        .count()
-                == needed;
-    }
-
     /** Why the messages have no second copy although they could, or null. An import reports for itself. */
     public static @Nullable String whyUnreplicated(State state, Resource<MessageStore> row) {
         Resource<Server> server = EngineState.SERVERS.find(state, row.id());
@@ -145,7 +126,7 @@ public final class StoreLifecycle implements ServerOwner {
         return server == null
                         || row.model().migration() != null
                         || server.model().roles().replication() == Roles.Replication.IN_SYNC
-                        || !hasSecondWorker(state, row.id())
+                        || !ServerCopy.primaryOf(state, row.id()).hasSecondWorker()
                 ? null
                 : ("it waits for its standby. " + obstacle).strip();
     }
@@ -163,7 +144,9 @@ public final class StoreLifecycle implements ServerOwner {
                 new ServerSpec.Network(vpcId(row), List.of(subnetId(row)), List.of(), PORT, false, List.of()),
                 new ServerSpec.Access(USER, USER, passwords, false),
                 new TreeMap<>(PARAMETERS),
-                hasSecondWorker(state, row.id()) ? ServerSpec.Recovery.STANDBY : ServerSpec.Recovery.WAIT,
+                ServerCopy.primaryOf(state, row.id()).hasSecondWorker()
+                        ? ServerSpec.Recovery.STANDBY
+                        : ServerSpec.Recovery.WAIT,
                 null,
                 List.of(),
                 Map.of());

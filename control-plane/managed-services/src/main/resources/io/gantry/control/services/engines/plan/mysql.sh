@@ -2,15 +2,22 @@
 stop_signal=TERM
 if [ "$GANTRY_ENGINE" = mariadb ]; then
     server=mariadbd client=mariadb load_zones=mariadb-tzinfo-to-sql reload_tls='FLUSH SSL'
+    dump=mariadb-dump remote_tls=(--ssl --skip-ssl-verify-server-cert) semi_sync=rpl_semi_sync_master
 else
     server=mysqld client=mysql load_zones=mysql_tzinfo_to_sql reload_tls='ALTER INSTANCE RELOAD TLS'
+    dump=mysqldump remote_tls=(--ssl-mode=REQUIRED) semi_sync=rpl_semi_sync_source
 fi
 process_name=$server print_end="SELECT 'end';"
 
-# Gantry's own user has no password, and can connect only through the socket.
+# Gantry's own user has no password, and can connect only through the socket. What it does is not replicated.
 sql() {
-    timeout "${time_limit:-120}" $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout="${connect_limit:-60}" --batch --binary-mode --skip-column-names \
-        --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, autocommit = 1, lock_wait_timeout = 5" "$@"
+    timeout "${time_limit:-120}" $client --no-defaults --socket="${socket:-$run/socket}" --user=rdsadmin --connect-timeout="${connect_limit:-60}" --batch --binary-mode --skip-column-names \
+        --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, sql_log_bin = 0, autocommit = 1, lock_wait_timeout = 5" "$@"
+}
+
+# replicated_sql: the statements on the standard input may wait for the standby, and the supervisor must not.
+replicated_sql() {
+    { echo 'SET sql_log_bin = 1;' && cat; } | time_limit=3 sql
 }
 
 open_session() {
@@ -53,7 +60,8 @@ is_mysql_8_0() {
 
 # A database keeps the default sql_mode that it was created with, since a lenient one truncates values.
 write_configuration() {
-    if [ ! -d /data/db ]; then
+    if [ "$role/$synchronous" != primary/true ]; then rm -f "$run/fenced"; fi
+    if [ ! -d /data/db ] && [ "$role" = primary ]; then
         name_case "$1" | store /data/name-case || return
         if is_mysql_8_0; then echo sql_mode=NO_ENGINE_SUBSTITUTION | store /data/defaults || return; fi
     fi
@@ -63,6 +71,7 @@ innodb_buffer_pool_size=$((memory_mib / 2))M
 max_connections=$((memory_mib / 12))
 performance_schema=0
 character_set_server=utf8mb4
+log_bin_trust_function_creators=1
 $(content /data/defaults)
 $(if is_mysql_8_0; then echo default_authentication_plugin=mysql_native_password; fi)
 $(as_options "$1")
@@ -78,7 +87,9 @@ ssl_cert=$run/server.crt
 ssl_key=$run/server.key
 log_output=TABLE
 skip_name_resolve
-skip_log_bin
+${GANTRY_BUFFER_MIB:+innodb_buffer_pool_size=${GANTRY_BUFFER_MIB}M
+performance_schema=0}
+$(replication_configuration)
 END
     # The master user can give itself any privilege through the grant tables, so FILE must be of no use.
     if [ $server = mysqld ]; then
@@ -91,24 +102,33 @@ END
 }
 
 create_system_tables() {
+    grep -vE '^(log_bin=|read_only|rpl_semi_sync|plugin_load|relay_log)' "$run/engine.conf" >"$run/new.conf"
     if [ $server = mysqld ]; then
-        mysqld --defaults-file="$run/engine.conf" --datadir=/data/new --initialize-insecure
+        mysqld --defaults-file="$run/new.conf" --datadir=/data/new --skip-log-bin --initialize-insecure
     else
-        mariadb-install-db --defaults-file="$run/engine.conf" --datadir=/data/new --skip-test-db --skip-name-resolve \
+        mariadb-install-db --defaults-file="$run/new.conf" --datadir=/data/new --skip-test-db --skip-name-resolve \
             --auth-root-authentication-method=normal >/dev/null
     fi
 }
 
-# The master user can change any account, so each start restores this one. Clients connect only after the file has run.
-launch() {
-    rm -rf /data/tmp "$run"/socket* && mkdir /data/tmp
-    require_data create_system_tables
-    cat >"$run/init.sql" <<END
+admin_account() {
+    cat <<END
+SET sql_log_bin = 0;
 CREATE USER IF NOT EXISTS rdsadmin@localhost;
 ALTER USER rdsadmin@localhost IDENTIFIED BY '' ACCOUNT UNLOCK;
 GRANT ALL ON *.* TO rdsadmin@localhost WITH GRANT OPTION;
-$(content /data/globals.sql)
 END
+}
+
+# The master user can change any account, so each start restores Gantry's. Clients connect only after the file has run.
+launch() {
+    rm -rf /data/{new,tmp} "$run"/socket* "$run"/{attached,complete,position} && mkdir /data/tmp
+    install_copy
+    if [ "$role" = standby ]; then follow_primary; fi
+    require_data create_system_tables
+    write_configuration "$(content /data/parameters)" >"$run/engine.conf"
+    { admin_account && standby_account && content /data/globals.sql; } >"$run/init.sql"
+    echo "$standby_name" >"$run/admitted"
     exec $server --defaults-file="$run/engine.conf" --init-file="$run/init.sql"
 }
 
@@ -132,7 +152,7 @@ set_variables() {
     while read -r line; do
         value=${line#*=}
         if [[ ! $value =~ ^[0-9]+(\.[0-9]+)?$ ]]; then value="'${value//\'/\'\'}'"; fi
-        if [ -z "$line" ]; then continue; fi
+        if [ -z "$line" ] || is_overridden "${line%%=*}"; then continue; fi
         if complaint=$(sql -e "SET GLOBAL ${line%%=*} = $value" 2>&1); then
             if [[ $line =~ ^(time_zone|character_set_|collation_) ]]; then globals+="SET GLOBAL ${line%%=*} = $value;"$'\n'; fi
         elif [[ $complaint =~ ERROR\ (1115|1231|1232|1273|1298) && ! -f $run/rejection ]]; then
@@ -148,15 +168,51 @@ set_variables() {
     done <<<"$(content "$run/started")"
 }
 
+# The table holds what a standby must know when it takes over. No standby can exist before the table does.
+create_state() {
+    if [ -n "$(sql -e "SHOW TABLES IN mysql LIKE 'rds_state'")" ] && [ -n "$(stored password)" ]; then return; fi
+    if [ ! -f /data/password.id ]; then create_master || return; fi
+    sql -e "CREATE TABLE IF NOT EXISTS mysql.rds_state (name VARCHAR(20) PRIMARY KEY, value MEDIUMTEXT) ENGINE = InnoDB;
+        INSERT IGNORE INTO mysql.rds_state VALUES ('password', 'id$(content /data/password.id)')" && sync -f /data
+}
+
+stored() {
+    sql -e "SELECT value FROM mysql.rds_state WHERE name = '$1'"
+}
+
 # The master user may change its own password, so that is set only when the API has changed it.
+set_master_password() {
+    [ "$(stored password)" = "id$password_id" ] || replicated_sql 2>/dev/null <<END
+ALTER USER '$username'@'%' IDENTIFIED BY '${password//\'/\'\'}';
+FLUSH LOCAL PRIVILEGES;
+REPLACE INTO mysql.rds_state VALUES ('password', 'id$password_id');
+END
+}
+
 configure() {
     sql -e "$reload_tls" 2>/dev/null || return
-    if [ ! -f /data/password.id ]; then create_master || return; fi
-    if [ "$(content /data/password.id)" != "$password_id" ]; then
-        sql <<<"ALTER USER '$username'@'%' IDENTIFIED BY '${password//\'/\'\'}'; FLUSH PRIVILEGES" 2>/dev/null &&
-            sync -f /data && echo "$password_id" | store /data/password.id || return
+    if [ "$role" = standby ]; then
+        if [ "$synchronous" = false ]; then rm -f "$run"/{complete,position}; fi
+    else
+        take_over && set_commit_mode && create_state && set_master_password && mark_position || return
     fi
     set_variables
+}
+
+maintain() {
+    if [ ! -f "$run/configured" ] && [ "$role" = standby ] || [ -z "$engine" ] || is_launching; then return; fi
+    read_uptime
+    if [ "$role" = standby ]; then
+        watch_standby
+    elif ((uptime >= ${next_check:-0})); then
+        next_check=$((uptime + 2))
+        watch_isolation
+    fi
+    if ((uptime >= ${next_cleanup:-0})) && [ -f "$run/configured" ]; then
+        next_cleanup=$((uptime + 15))
+        purge_logs
+        if [ "$role/$has_standby" = primary/true ]; then record_events; fi
+    fi
 }
 
 # The server's errors, such as too many connections, are answers too. The client's begin with 2.
@@ -168,6 +224,11 @@ answers() {
 report() {
     local rows
     if [ -f "$run/pending" ]; then say pending_restart=true; fi
-    query "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%';" &&
+    if [ "$role" = standby ]; then
+        report_standby
+    elif [ ! -f $standby_signal ] &&
+        query "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%' AND user <> '$standby_user';"; then
         say ready=true "$rows"
+        if [ "$has_standby" = true ] && is_streaming; then say streaming=true "synchronized=$synchronous"; fi
+    fi
 }

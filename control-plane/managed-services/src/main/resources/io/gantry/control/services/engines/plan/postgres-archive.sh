@@ -57,6 +57,26 @@ mark_wal() {
     if [ "$timeline" != 00000001 ]; then cut -sf 1,2 "$PGDATA/pg_wal/$timeline.history"; fi
 }
 
+# Precedes the last round before a stop. The supervisor undoes it if the server is to run on after all.
+close_to_users() {
+    local pid
+    read_uptime
+    load_desired_state && echo "$uptime" >"$run/closed" && write_access_rules && read -r pid <"$PGDATA/postmaster.pid" && kill -HUP "$pid" || return
+    for _ in {1..50}; do
+        sleep 0.1
+        if [ "$(end_sessions)" = 0 ]; then return; fi
+    done
+}
+
+# Only a server that is to run is probed.
+watch_closure() {
+    local text closed_at
+    read_file "$run/closed"
+    closed_at=$text
+    read_file "$run/probed"
+    if [[ -n $closed_at && $text -gt $((closed_at + 5)) ]]; then rm "$run/closed" && write_access_rules && kill -HUP "$engine"; fi
+}
+
 # read_wal FILE OFFSET LENGTH LSN: prints nothing if the file is gone. The WAL before LSN is no longer needed.
 read_wal() {
     local file=$PGDATA/pg_wal/$1

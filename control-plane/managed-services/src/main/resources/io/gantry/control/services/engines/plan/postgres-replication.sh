@@ -2,20 +2,12 @@
 # Makes a member a standby and keeps it one, and fences a primary that is cut off.
 max_stalled_seconds=60
 max_rewind_attempts=3
-# The checks are 2 seconds apart, and the primary drops a silent standby after 10.
-max_isolated_checks=11
-max_unprobed_checks=3
 
 # The condition on pg_stat_replication that excludes logical replication and base backups.
 is_standby="usename = 'rdsadmin' AND application_name = :'standby'"
 
 primary_connection() {
     echo "host=$primary_address port=$port user=rdsadmin passfile=$run/pgpass sslmode=require"
-}
-
-# The status of the instance shows this until the standby runs.
-explain() {
-    if [ "$1" != "$(content "$run/failure")" ]; then echo "$1" | tee "$run/failure"; fi
 }
 
 # A standby that may be promoted never changes its data.
@@ -92,13 +84,6 @@ copy_primary() {
     return 1
 }
 
-# Continues after an interruption at any point.
-install_copy() {
-    if [ -d /data/copy ]; then
-        store /data/incomplete </dev/null && rm -rf "$PGDATA" && rm /data/incomplete && mv /data/copy "$PGDATA" && sync /data || exit 3
-    fi
-}
-
 # Rewinds a former primary, or else copies the new one. Usable data stays until the copy is complete.
 follow_primary() {
     local attempts=0
@@ -165,34 +150,22 @@ watch_replay() {
     fi
 }
 
-# A client that cancels a commit which waits for the standby is told that it succeeded, although a
-# new primary lacks it. A session that is terminated gets no answer. The standby can still connect.
-watch_isolation() {
-    local standbys text
-    read_file "$run/probed"
-    if [[ $synchronous = false || $text != "$last_probe" ]]; then
-        unprobed_checks=0 last_probe=$text
-    elif ((++unprobed_checks <= max_unprobed_checks)); then
-        return
-    fi
-    if ((unprobed_checks == 0)) || {
-        standbys=$(sql "$run" -v "standby=$standby_name" 2>/dev/null <<<"SELECT count(*) FROM pg_stat_replication WHERE $is_standby") || return
-        ((standbys > 0))
-    }; then
-        isolated_checks=0
-        # The probe may have brought a new role.
-        find_newest
-        if [ -f "$run/fenced" ] && [ "$newest" = "$stamp" ]; then
-            echo 'The primary accepts sessions again.'
-            rm "$run/fenced" && write_access_rules && kill -HUP "$engine"
-        fi
-    elif ((++isolated_checks >= max_isolated_checks)); then
-        if [ ! -f "$run/fenced" ]; then
-            echo 'The primary reaches neither its standby nor the control plane, and ends its sessions.'
-            touch "$run/fenced" && write_access_rules && kill -HUP "$engine"
-        fi
-        sql "$run" >/dev/null <<<"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename <> 'rdsadmin' AND client_port IS NOT NULL"
-    fi
+count_standbys() {
+    sql "$run" -v "standby=$standby_name" <<<"SELECT count(*) FROM pg_stat_replication WHERE $is_standby"
+}
+
+# Prints how many there were. A session that is terminated gets no answer.
+end_sessions() {
+    sql "$run" <<<"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename <> 'rdsadmin' AND client_port IS NOT NULL"
+}
+
+fence() {
+    if [ ! -f "$run/fenced" ]; then touch "$run/fenced" && write_access_rules && kill -HUP "$engine"; fi
+    end_sessions >/dev/null
+}
+
+unfence() {
+    rm "$run/fenced" && write_access_rules && kill -HUP "$engine"
 }
 
 # Commits wait for the standby only once the checkpointer has read the setting. The standby has all

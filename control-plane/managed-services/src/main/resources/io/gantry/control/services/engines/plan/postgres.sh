@@ -55,7 +55,7 @@ accepts_parameters() {
 write_access_rules() {
     local transport=host method=md5
     if [ "$tls" = required ]; then transport=hostssl; fi
-    if [ -f "$run/fenced" ]; then method=reject; fi
+    if [[ -f $run/fenced || -f $run/closed ]]; then method=reject; fi
     printf '%s\n' 'local all rdsadmin md5' 'hostssl all,replication rdsadmin all md5' 'host all rdsadmin all reject' \
         'host rdsadmin all all reject' "$transport all all all $method" >"$run/hba.new" && mv "$run/hba.new" "$run/hba.conf"
 }
@@ -75,6 +75,8 @@ max_slot_wal_keep_size = $((wal_mib * 4))MB
 wal_sender_timeout = 30s
 shared_preload_libraries = 'pg_stat_statements'
 $(quote_parameters "$1")
+${GANTRY_BUFFER_MIB:+shared_buffers = ${GANTRY_BUFFER_MIB}MB
+wal_buffers = -1}
 listen_addresses = '0.0.0.0'
 port = $port
 unix_socket_directories = '$run'
@@ -158,6 +160,7 @@ maintain() {
     elif read_uptime && ((uptime >= ${next_check:-0})) && [ -n "$engine" ] && ! is_launching; then
         next_check=$((uptime + 2))
         watch_isolation
+        watch_closure
         if [[ ${parameters,,} == *max_slot_wal_keep_size* ]]; then limit_wal 2>/dev/null; fi
         read_file "$run/started"
         if [ -f "$run/configured" ] && enables_logical_replication "$text"; then grant_replication 2>/dev/null; fi

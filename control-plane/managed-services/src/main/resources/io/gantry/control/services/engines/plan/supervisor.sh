@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # The desired state and the engine's script set the variables.
 # Runs an engine in its container. The engine's scripts, watchdog.sh and probe.sh precede this one. The engine's define
 # process_name, accepts_parameters, write_configuration, launch, configure, answers and report, and may define maintain,
-# has_data, and open_session with print_end.
+# has_data, before_stop, and open_session with print_end.
 # What runs every few seconds uses builtins, because processes are most of the cost.
 #
 # usage: supervise      is process 1, and applies the desired state with the highest stamp
@@ -102,6 +102,7 @@ stop_engine() {
     rm -f "$run/configured"
     touch "$run/stopping"
     while [ -f "$run/uninterruptible" ] && is_launching && ((SECONDS < deadline)); do sleep 0.2; done
+    if ! is_launching && declare -F before_stop >/dev/null; then before_stop; fi
     if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then
         # A signal interrupts wait.
         while kill -0 "$engine" 2>/dev/null; do wait "$engine"; done

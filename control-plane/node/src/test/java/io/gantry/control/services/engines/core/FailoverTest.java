@@ -35,7 +35,7 @@ final class FailoverTest {
     }
 
     private static Roles next(Replication replication, Observation seen) {
-        return Failover.next(server(replication), seen, true, false, false);
+        return Failover.next(server(replication), seen, true, false, false, 6_000);
     }
 
     @Test
@@ -47,7 +47,7 @@ final class FailoverTest {
     @Test
     void promotesNoOtherStandbyEvenByForce() {
         for (Replication each : List.of(Replication.ASYNCHRONOUS, Replication.CATCHING_UP)) {
-            assertThat(Failover.next(server(each), seen(100, "", STANDBY), true, true, false))
+            assertThat(Failover.next(server(each), seen(100, "", STANDBY), true, true, false, 6_000))
                     .isEqualTo(server(each).roles());
         }
     }
@@ -68,6 +68,8 @@ final class FailoverTest {
     @Test
     void setsTheFlagOnlyWhenBothHaveTheStampAndTheStandbyHasCaughtUp() {
         String caughtUp = PRIMARY + " streaming=true synchronized=true";
+        assertThat(next(Replication.ASYNCHRONOUS, seen(1, caughtUp, "")).replication())
+                .isEqualTo(Replication.ASYNCHRONOUS);
         assertThat(next(Replication.ASYNCHRONOUS, seen(1, caughtUp, STANDBY)).replication())
                 .isEqualTo(Replication.CATCHING_UP);
         for (Observation early : List.of(
@@ -88,10 +90,10 @@ final class FailoverTest {
 
     @Test
     void keepsTheOtherCopyUntilThePrimaryWorks() {
-        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(9, "", ""), false, false, true)
+        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(9, "", ""), false, false, true, 6_000)
                         .standby())
                 .isEqualTo(2);
-        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(1, PRIMARY, ""), true, false, true)
+        assertThat(Failover.next(server(Replication.ASYNCHRONOUS), seen(1, PRIMARY, ""), true, false, true, 6_000)
                         .standby())
                 .isEqualTo(3);
     }
@@ -105,7 +107,7 @@ final class FailoverTest {
                         ("free_bytes=12 accepted=" + STAMP + ' ' + PRIMARY).getBytes(StandardCharsets.UTF_8)),
                 bytes -> {
                     Observation seen = seen(2, new String(bytes, StandardCharsets.UTF_8), STANDBY);
-                    assertThat(Failover.next(server(Replication.IN_SYNC), seen, true, false, false)
+                    assertThat(Failover.next(server(Replication.IN_SYNC), seen, true, false, false, 6_000)
                                     .primary())
                             .isIn(1, 2);
                     assertThat(seen.primary().values().values()).allMatch(value -> value.matches("\\p{Print}*"));
