@@ -28,13 +28,13 @@ dump_primary() {
     local options=(--single-transaction) unsafe
     unsafe=$(time_limit=600 primary_sql -e "SELECT COUNT(*) $user_tables AND engine <> 'InnoDB'") || return
     if ((unsafe > 0)); then options=(--lock-all-tables); fi
-    if [ $server = mysqld ]; then
+    if [ "$server" = mysqld ]; then
         options+=(--set-gtid-purged=ON)
     else
         options+=(--gtid --master-data)
         if $dump --help | grep -e --dump-history >/dev/null; then options+=(--dump-history); fi
     fi
-    as_standby $dump "${options[@]}" --all-databases --events --routines --hex-blob --max-allowed-packet=1G --force 2>"$run/dump.log" ||
+    as_standby "$dump" "${options[@]}" --all-databases --events --routines --hex-blob --max-allowed-packet=1G --force 2>"$run/dump.log" ||
         { [ $? = 2 ] && ! grep -vE '\((1356|1449)\)$|: (1356|1449):|[Ww]arning' "$run/dump.log" >&2; }
 }
 
@@ -78,7 +78,7 @@ follow_primary() {
     while ! has_data || [ -f "$run/outdated" ]; do
         await_primary
         if ! has_data || ! has_room_for_copy; then
-            if has_data && [ ! -f $standby_signal ]; then
+            if has_data && [ ! -f "$standby_signal" ]; then
                 explain 'Its volume lacks room for a new copy beside its old data. Allocate more storage.'
                 sleep 10
                 continue

@@ -22,7 +22,7 @@ replication_configuration() {
     local member=${stamp##*-} waits=0
     if [ "$role" = standby ]; then member=${standby_name##*_}; fi
     if [ "$role/$synchronous" = primary/true ]; then waits=1; fi
-    if [ $server = mysqld ]; then
+    if [ "$server" = mysqld ]; then
         printf '%s\n' 'plugin_load_add=semisync_source.so;semisync_replica.so' gtid_mode=ON enforce_gtid_consistency=ON skip_replica_start
     else
         printf '%s\n' gtid_strict_mode=1 log_slave_updates skip_slave_start slave_parallel_threads=4 loose_slave_connections_needed_for_purge=0
@@ -64,7 +64,7 @@ as_standby() {
 }
 
 primary_sql() {
-    time_limit=${time_limit:-5} as_standby $client --batch --raw --skip-column-names "$@"
+    time_limit=${time_limit:-5} as_standby "$client" --batch --raw --skip-column-names "$@"
 }
 
 disconnect_standbys() {
@@ -171,7 +171,7 @@ read_replica_status() {
 # has_applied GTIDS: waits for up to a second.
 has_applied() {
     local function=WAIT_FOR_EXECUTED_GTID_SET
-    if [ $server != mysqld ]; then function=MASTER_GTID_WAIT; fi
+    if [ "$server" != mysqld ]; then function=MASTER_GTID_WAIT; fi
     [ "$(time_limit=5 sql -e "SELECT $function('${1//[^0-9A-Za-z_:,-]/}', 1)" 2>/dev/null)" = 0 ]
 }
 
@@ -187,7 +187,7 @@ take_over() {
     fi
     if read_replica_status; then
         sql -e 'STOP REPLICA IO_THREAD' || return
-        if [ $server = mysqld ] && [ "${status[Last_SQL_Errno]}" = 0 ]; then sql -e 'START REPLICA SQL_THREAD'; fi
+        if [ "$server" = mysqld ] && [ "${status[Last_SQL_Errno]}" = 0 ]; then sql -e 'START REPLICA SQL_THREAD'; fi
         if ! has_applied_all && [ "${status[Replica_SQL_Running]}" != No ]; then return 1; fi
         sql -e 'STOP REPLICA; RESET REPLICA ALL' || return
     fi
@@ -197,19 +197,19 @@ take_over() {
 
 become_writable() {
     local scheduler=OFF
-    if [ $server = mysqld ]; then scheduler=ON; fi
+    if [ "$server" = mysqld ]; then scheduler=ON; fi
     sql -e "SET GLOBAL read_only = 0, event_scheduler = $scheduler"
 }
 
 position_of() {
-    if [ $server = mysqld ]; then "$@" -e 'SELECT @@global.gtid_executed'; else "$@" -e 'SELECT @@gtid_current_pos'; fi | tr -d '\n'
+    if [ "$server" = mysqld ]; then "$@" -e 'SELECT @@global.gtid_executed'; else "$@" -e 'SELECT @@gtid_current_pos'; fi | tr -d '\n'
 }
 
 # A former primary can have commits that it never acknowledged. MariaDB finds that out when it connects.
 rejoin() {
     local own subset
     own=$(position_of sql --raw) || return
-    if [ $server = mysqld ]; then
+    if [ "$server" = mysqld ]; then
         subset=$(primary_sql -e "SELECT GTID_SUBSET('$own', @@global.gtid_executed)") || return
         if [ "$subset" != 1 ]; then touch "$run/outdated" && return 1; fi
     else
@@ -221,7 +221,7 @@ rejoin() {
 # This discards the relay log, so it needs a primary that has all of it.
 attach() {
     local source=SOURCE command='REPLICATION SOURCE' replica=replica options='SOURCE_AUTO_POSITION = 1, SOURCE_RETRY_COUNT = 100000000'
-    if [ $server != mysqld ]; then
+    if [ "$server" != mysqld ]; then
         source=MASTER command=MASTER replica=slave options='MASTER_USE_GTID = slave_pos, MASTER_SSL_VERIFY_SERVER_CERT = 0'
     fi
     [ -n "$primary_address" ] && [ "$(primary_sql -e 'SELECT @@read_only' 2>/dev/null)" = 0 ] || return

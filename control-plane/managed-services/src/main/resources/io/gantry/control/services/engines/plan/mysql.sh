@@ -226,7 +226,7 @@ report() {
     if [ -f "$run/pending" ]; then say pending_restart=true; fi
     if [ "$role" = standby ]; then
         report_standby
-    elif [ ! -f $standby_signal ] &&
+    elif [ ! -f "$standby_signal" ] &&
         query "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%' AND user <> '$standby_user';"; then
         say ready=true "$rows"
         if [ "$has_standby" = true ] && is_streaming; then say streaming=true "synchronized=$synchronous"; fi
