@@ -68,7 +68,7 @@ final class EngineContainers implements AutoCloseable {
         }
         Engine engine = version.engine();
         String id = sh(
-                "docker run -d --network $1 -u $2 --tmpfs /data:uid=999,size=600m -e GANTRY_SERVER=test"
+                "docker run -d --network $1 -u $2 --tmpfs /data:uid=999,size=1500m -e GANTRY_SERVER=test"
                         + " -e GANTRY_ENGINE=$3 -e \"GANTRY_SCRIPT=$4\" $5 bash -c 'eval \"$GANTRY_SCRIPT\"' engine supervise",
                 network,
                 engine == Engine.POSTGRES ? "0" : "999:999",

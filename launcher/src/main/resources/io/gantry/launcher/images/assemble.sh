@@ -139,8 +139,8 @@ tar -cf context.tar Dockerfile root
 
 case $engine in
     postgres) programs=(postgres initdb psql pg_basebackup pg_rewind) ;;
-    mariadb) programs=(mariadbd mariadb mariadb-dump) ;;
-    mysql) programs=(mysqld mysql mysqldump) ;;
+    mariadb) programs=(mariadbd mariadb) ;;
+    mysql) programs=(mysqld mysql) ;;
     valkey) programs=(valkey-server valkey-cli) ;;
     nodejs) programs=(node) ;;
     *) programs=() ;;

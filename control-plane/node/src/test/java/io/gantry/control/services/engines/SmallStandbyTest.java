@@ -8,6 +8,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ecs.agent.FakeVolumeWorker;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -166,6 +167,25 @@ final class SmallStandbyTest {
         assertThat(database().dbInstanceStatus()).isEqualTo("available");
         assertThat(database().statusInfos()).isEmpty();
         assertThat(snapshots()).isZero();
+    }
+
+    @Test
+    void aStandbyOfMariaDbBeginsWithThePrimarysDataOnceASnapshotSucceeds() {
+        addWorkers(1, 100);
+        create(r -> r.backupRetentionPeriod(1));
+        FakeVolumeWorker first = workers.getFirst();
+        first.disk.replaceAll((_, _) -> "rows");
+        first.failsJobs = true;
+        addWorkers(1, 100);
+        pass(45);
+        assertThat(database().statusInfos().getFirst().message()).contains("snapshot", "the store is full");
+
+        first.failsJobs = false;
+        pass(320);
+
+        assertThat(workers.getLast().disk.values()).containsExactly("rowsx");
+        assertThat(database().statusInfos()).isEmpty();
+        assertThat(node.log.state().get(EbsState.SNAPSHOTS.table()).size()).isEqualTo(snapshots());
     }
 
     @Test

@@ -18,7 +18,7 @@ public final class EngineFiles {
     public static String script(Engine engine) {
         Stream<String> parts = switch (engine) {
             case POSTGRES -> Stream.of("replication", "postgres-roles", "postgres-replication", "postgres-archive");
-            case MYSQL, MARIADB -> Stream.of("replication", "mysql-copy", "mysql-replication");
+            case MYSQL, MARIADB -> Stream.of("replication", "mysql-replication");
             default -> Stream.empty();
         };
         return Stream.concat(parts, Stream.of(engine.scriptName(), "watchdog", "probe", "supervisor"))

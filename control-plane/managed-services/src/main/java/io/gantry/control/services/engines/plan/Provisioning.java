@@ -182,6 +182,10 @@ public final class Provisioning {
             commands.add(new Volumes.Delete(member.volumeId()));
             return;
         }
+        if (StandbySeeds.isAwaited(view, member)) {
+            StandbySeeds.next(view).ifPresent(commands::add);
+            return;
+        }
         // A task would get a new, empty copy, which would hide the one that a silent worker may have.
         boolean awaitsCopy = roles.replication() == Roles.Replication.UNVERIFIED && volume != null && member.isEmpty();
         int count = spec.intent().goal() == Intent.Goal.RUNNING && !awaitsCopy ? 1 : 0;
@@ -232,6 +236,7 @@ public final class Provisioning {
         }
         ServerCopyPlans.recordStorage(member, spec.volumeTags()).ifPresent(commands::add);
         commands.addAll(ServerCopyPlans.tidy(member));
+        commands.addAll(StandbySeeds.tidy(view, member));
     }
 
     /**
@@ -291,6 +296,7 @@ public final class Provisioning {
     }
 
     private void retire(ServerCopy member) {
+        commands.addAll(StandbySeeds.tidy(view, member));
         commands.addAll(ServerCopyPlans.retire(member));
     }
 

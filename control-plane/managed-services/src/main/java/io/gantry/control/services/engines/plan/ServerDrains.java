@@ -92,7 +92,8 @@ public record ServerDrains(List<ServerOwner> owners) {
         return view.server().roles().replication() == Roles.Replication.IN_SYNC
                 ? HANDS_OVER
                 : ("waits for a standby that is in sync. "
-                                + Objects.toString(view.standby().obstacle(), ""))
+                                + Objects.toString(
+                                        view.standby().obstacle(), Objects.toString(StandbySeeds.obstacle(view), "")))
                         .strip();
     }
 

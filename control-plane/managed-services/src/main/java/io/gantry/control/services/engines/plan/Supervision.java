@@ -67,7 +67,7 @@ public final class Supervision {
                         ? running(view, next, seen, complaint, nowMillis)
                         : stopping(view, complaint));
         if (next.equals(old)) {
-            return null;
+            return StandbySeeds.expiry(view, nowMillis).orElse(null);
         }
         Command put = new ResourceCommands.PutResource(
                 row == null
@@ -122,6 +122,7 @@ public final class Supervision {
                     spec.wantsStandby(),
                     forced || ServerDrains.wantsHandover(view) || isCutOff(view, seen),
                     view.standby().isLost(nowMillis - replacementDelayMillis(spec, seen))
+                            || StandbySeeds.isUseless(view, seen)
                             || (standbyHost != null
                                     && standbyHost.equals(view.primary().worker())),
                     Failover.maxDownMillis(view));
@@ -289,8 +290,12 @@ public final class Supervision {
             message = ((needsStandby
                                     ? "The standby is not in sync, so there can be no failover. "
                                     : "Its second copy is not in sync, so a lost disk can lose commits. ")
-                            + Objects.requireNonNullElse(
-                                    view.standby().obstacle(), seen.standby().text("failure")))
+                            + Stream.of(
+                                            StandbySeeds.obstacle(view),
+                                            view.standby().obstacle())
+                                    .filter(Objects::nonNull)
+                                    .findFirst()
+                                    .orElse(seen.standby().text("failure")))
                     .strip();
         }
         if (primary.is("ready") && sizes.runsSmall(view.primary())) {

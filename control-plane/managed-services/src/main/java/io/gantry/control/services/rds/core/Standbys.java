@@ -46,7 +46,7 @@ public final class Standbys {
     }
 
     private static boolean canReplicate(ServerCopy primary, Engine engine) {
-        return engine == Engine.POSTGRES || scriptHas(primary, "follow_primary");
+        return engine == Engine.POSTGRES || scriptHas(primary, "replication_configuration");
     }
 
     /** False while it has the script of a release whose standby serves no reads. */

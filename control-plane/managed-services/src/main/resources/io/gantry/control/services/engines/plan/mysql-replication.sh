@@ -18,14 +18,17 @@ is_overridden() {
 }
 
 # An engine goes on without its standby after a timeout. Only the control plane may decide that, so this one is 49 days.
+# A standby's MEMORY tables start empty, so it must not stop at a row that it lacks.
 replication_configuration() {
     local member=${stamp##*-} waits=0
     if [ "$role" = standby ]; then member=${standby_name##*_}; fi
     if [ "$role/$synchronous" = primary/true ]; then waits=1; fi
     if [ "$server" = mysqld ]; then
-        printf '%s\n' 'plugin_load_add=semisync_source.so;semisync_replica.so' gtid_mode=ON enforce_gtid_consistency=ON skip_replica_start
+        printf '%s\n' 'plugin_load_add=semisync_source.so;semisync_replica.so' gtid_mode=ON enforce_gtid_consistency=ON skip_replica_start \
+            replica_exec_mode=IDEMPOTENT
     else
-        printf '%s\n' gtid_strict_mode=1 log_slave_updates skip_slave_start slave_parallel_threads=4 loose_slave_connections_needed_for_purge=0
+        printf '%s\n' log_slave_updates skip_slave_start slave_parallel_threads=4 slave_exec_mode=IDEMPOTENT \
+            loose_slave_connections_needed_for_purge=0
     fi
     cat <<END
 server_id=$member
@@ -57,14 +60,9 @@ GRANT ALL ON *.* TO $standby_user@'%';
 END
 }
 
-# as_standby PROGRAM ARGUMENT...: runs a client against the primary.
-as_standby() {
-    MYSQL_PWD=$(standby_password) timeout "${time_limit:-0}" "$1" --no-defaults --host="$primary_address" --port="$port" \
-        --user=$standby_user "${remote_tls[@]}" "${@:2}"
-}
-
 primary_sql() {
-    time_limit=${time_limit:-5} as_standby "$client" --batch --raw --skip-column-names "$@"
+    MYSQL_PWD=$(standby_password) timeout "${time_limit:-5}" "$client" --no-defaults --host="$primary_address" --port="$port" \
+        --user=$standby_user "${remote_tls[@]}" --batch --raw --skip-column-names "$@"
 }
 
 disconnect_standbys() {
@@ -158,13 +156,15 @@ restore_events() {
         FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'" | sql --default-character-set=utf8mb4
 }
 
-# Sets the array status, with MySQL's names.
+# Sets the array status, with MySQL's names. It is empty if the engine has never had a primary.
 read_replica_status() {
-    local names values index
-    { IFS= read -r names && IFS= read -r values; } < <(time_limit=5 sql --column-names -e 'SHOW REPLICA STATUS' 2>/dev/null) || return
-    names=${names//Slave/Replica}
-    mapfile -t -d $'\t' names <<<"$names"$'\t'
-    mapfile -t -d $'\t' values <<<"$values"$'\t'
+    local rows names values index
+    rows=$(time_limit=5 sql --column-names -e 'SHOW REPLICA STATUS' 2>/dev/null) || return
+    status=()
+    if [[ $rows != *$'\n'* ]]; then return; fi
+    names=${rows%%$'\n'*}
+    mapfile -t -d $'\t' names < <(printf '%s\t' "${names//Slave/Replica}")
+    mapfile -t -d $'\t' values < <(printf '%s\t' "${rows#*$'\n'}")
     for index in "${!names[@]}"; do status[${names[index]}]=${values[index]//\\n/}; done
 }
 
@@ -175,20 +175,27 @@ has_applied() {
     [ "$(time_limit=5 sql -e "SELECT $function('${1//[^0-9A-Za-z_:,-]/}', 1)" 2>/dev/null)" = 0 ]
 }
 
-has_applied_all() {
-    read_replica_status && has_applied "${status[Retrieved_Gtid_Set]}${status[Gtid_IO_Pos]}"
-}
-
-# A standby that takes over first applies all that it has received, unless it can no longer do so.
+# A standby that takes over first applies all that it has received. Only one that is not complete may give that up.
 take_over() {
     if [ ! -f $standby_signal ]; then
         [ "$(sql -e 'SELECT @@read_only')" = 0 ] || become_writable
         return
     fi
-    if read_replica_status; then
-        sql -e 'STOP REPLICA IO_THREAD' || return
-        if [ "$server" = mysqld ] && [ "${status[Last_SQL_Errno]}" = 0 ]; then sql -e 'START REPLICA SQL_THREAD'; fi
-        if ! has_applied_all && [ "${status[Replica_SQL_Running]}" != No ]; then return 1; fi
+    read_replica_status || return
+    if [ -n "${status[Replica_IO_Running]}" ]; then
+        # MariaDB discards its relay log if a thread is started while both are stopped.
+        if [[ ${status[Replica_SQL_Running]} = No && ($server = mysqld || ${status[Replica_IO_Running]} != No) ]] &&
+            [[ -f $run/complete || ${status[Last_SQL_Errno]} = 0 ]]; then
+            sql -e 'START REPLICA SQL_THREAD'
+        fi
+        sql -e 'STOP REPLICA IO_THREAD' && read_replica_status || return
+        if ! has_applied "${status[Retrieved_Gtid_Set]}${status[Gtid_IO_Pos]}"; then
+            if [ "${status[Replica_SQL_Running]}" != No ]; then return 1; fi
+            if [ -f "$run/complete" ]; then
+                explain "Its standby cannot apply the last commits; see its log. To go on without them, reboot the instance."
+                return 1
+            fi
+        fi
         sql -e 'STOP REPLICA; RESET REPLICA ALL' || return
     fi
     restore_events
@@ -202,10 +209,11 @@ become_writable() {
 }
 
 position_of() {
-    if [ "$server" = mysqld ]; then "$@" -e 'SELECT @@global.gtid_executed'; else "$@" -e 'SELECT @@gtid_current_pos'; fi | tr -d '\n'
+    if [ "$server" = mysqld ]; then "$@" -e 'SELECT @@global.gtid_executed'; else "$@" -e 'SELECT @@gtid_binlog_pos'; fi | tr -d '\n'
 }
 
-# A former primary can have commits that it never acknowledged. MariaDB finds that out when it connects.
+# Makes a standby of a copy of the primary, or of a former primary. That can have commits that it never acknowledged.
+# MariaDB finds that out when it connects.
 rejoin() {
     local own subset
     own=$(position_of sql --raw) || return
@@ -247,17 +255,17 @@ check_completeness() {
     if [ -f "$run/position" ] && has_applied "$(content "$run/position")"; then touch "$run/complete" && rm -f "$run/failure"; fi
 }
 
-# A standby that cannot go on disconnects, so that the primary is told to continue alone. Then it is copied again.
+# A standby that cannot go on disconnects, so that the primary is told to continue alone. Then it is replaced.
 watch_standby() {
     local text source="$primary_address $port $standby_name"
     read_file "$run/attached"
     if [ -f "$run/outdated" ]; then
-        if [ "$synchronous" = false ]; then stop_engine; fi
+        return
     elif [ "$text" != "$source" ] && [ -n "$primary_address" ]; then
         attach "$source" && next_watch=0
     elif [ -n "$text" ] && ((uptime >= ${next_watch:-0})) && read_replica_status; then
         if [[ ${status[Last_SQL_Errno]} != 0 || ${status[Last_IO_Errno]} =~ ^(1236|13114)$ ]]; then
-            explain "It cannot follow the primary, and is copied again: error ${status[Last_SQL_Errno]}, ${status[Last_IO_Errno]}."
+            explain "It cannot follow the primary, and is replaced: error ${status[Last_SQL_Errno]}, ${status[Last_IO_Errno]}."
             rm -f "$run/complete" && sql -e 'STOP REPLICA' && touch "$run/outdated"
         elif [[ ${status[Replica_IO_Running]} = No || ${status[Replica_SQL_Running]} = No ]]; then
             rm "$run/attached"
@@ -271,11 +279,14 @@ watch_standby() {
 
 # Without its primary, it says that it follows only when nothing is left that a crash could lose.
 report_standby() {
-    local complaint
+    local complaint reaches=''
+    if [ -f "$run/outdated" ]; then say outdated=true; fi
     if [ -n "$primary_address" ] && { complaint=$(time_limit=2 primary_sql -e 'DO 0' 2>&1) || [[ $complaint =~ ERROR\ [13-9] ]]; }; then
+        reaches=true
         say reaches_primary=true
-    elif [ ! -f "$run/complete" ] || ! has_applied_all; then
-        return
     fi
-    if [ -f "$run/complete" ] && [ -f "$run/configured" ]; then say following=true; fi
+    if [[ -f $run/complete && -f $run/configured ]] && read_replica_status && [ "${status[Replica_SQL_Running]}" = Yes ] &&
+        { [ -n "$reaches" ] || has_applied "${status[Retrieved_Gtid_Set]}${status[Gtid_IO_Pos]}"; }; then
+        say following=true
+    fi
 }

@@ -2,16 +2,16 @@
 stop_signal=TERM
 if [ "$GANTRY_ENGINE" = mariadb ]; then
     server=mariadbd client=mariadb load_zones=mariadb-tzinfo-to-sql reload_tls='FLUSH SSL'
-    dump=mariadb-dump remote_tls=(--ssl --skip-ssl-verify-server-cert) semi_sync=rpl_semi_sync_master
+    remote_tls=(--ssl --skip-ssl-verify-server-cert) semi_sync=rpl_semi_sync_master
 else
     server=mysqld client=mysql load_zones=mysql_tzinfo_to_sql reload_tls='ALTER INSTANCE RELOAD TLS'
-    dump=mysqldump remote_tls=(--ssl-mode=REQUIRED) semi_sync=rpl_semi_sync_source
+    remote_tls=(--ssl-mode=REQUIRED) semi_sync=rpl_semi_sync_source
 fi
 process_name=$server print_end="SELECT 'end';"
 
 # Gantry's own user has no password, and can connect only through the socket. What it does is not replicated.
 sql() {
-    timeout "${time_limit:-120}" $client --no-defaults --socket="${socket:-$run/socket}" --user=rdsadmin --connect-timeout="${connect_limit:-60}" --batch --binary-mode --skip-column-names \
+    timeout "${time_limit:-120}" $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout="${connect_limit:-60}" --batch --binary-mode --skip-column-names \
         --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, sql_log_bin = 0, autocommit = 1, lock_wait_timeout = 5" "$@"
 }
 
@@ -61,7 +61,7 @@ is_mysql_8_0() {
 # A database keeps the default sql_mode that it was created with, since a lenient one truncates values.
 write_configuration() {
     if [ "$role/$synchronous" != primary/true ]; then rm -f "$run/fenced"; fi
-    if [ ! -d /data/db ] && [ "$role" = primary ]; then
+    if [ ! -d /data/db ]; then
         name_case "$1" | store /data/name-case || return
         if is_mysql_8_0; then echo sql_mode=NO_ENGINE_SUBSTITUTION | store /data/defaults || return; fi
     fi
@@ -111,23 +111,25 @@ create_system_tables() {
     fi
 }
 
-admin_account() {
-    cat <<END
-SET sql_log_bin = 0;
-CREATE USER IF NOT EXISTS rdsadmin@localhost;
-ALTER USER rdsadmin@localhost IDENTIFIED BY '' ACCOUNT UNLOCK;
-GRANT ALL ON *.* TO rdsadmin@localhost WITH GRANT OPTION;
-END
+has_data() {
+    [ -d /data/db ]
 }
 
 # The master user can change any account, so each start restores Gantry's. Clients connect only after the file has run.
 launch() {
-    rm -rf /data/{new,tmp} "$run"/socket* "$run"/{attached,complete,position} && mkdir /data/tmp
-    install_copy
-    if [ "$role" = standby ]; then follow_primary; fi
+    rm -rf /data/tmp "$run"/socket* "$run"/{attached,complete,position} && mkdir /data/tmp
+    # A new standby begins as a copy of the primary, with its UUID.
+    if [ "$role" = standby ] && [ ! -f "$standby_signal" ]; then rm -f /data/db/auto.cnf; fi
     require_data create_system_tables
     write_configuration "$(content /data/parameters)" >"$run/engine.conf"
-    { admin_account && standby_account && content /data/globals.sql; } >"$run/init.sql"
+    cat >"$run/init.sql" <<END
+SET sql_log_bin = 0;
+CREATE USER IF NOT EXISTS rdsadmin@localhost;
+ALTER USER rdsadmin@localhost IDENTIFIED BY '' ACCOUNT UNLOCK;
+GRANT ALL ON *.* TO rdsadmin@localhost WITH GRANT OPTION;
+$(standby_account)
+$(content /data/globals.sql)
+END
     echo "$standby_name" >"$run/admitted"
     exec $server --defaults-file="$run/engine.conf" --init-file="$run/init.sql"
 }
@@ -182,8 +184,12 @@ stored() {
 
 # The master user may change its own password, so that is set only when the API has changed it.
 set_master_password() {
+    local quoted="'${password//\'/\'\'}'" statement
+    # MariaDB logs only this form without the password.
+    statement="SET PASSWORD FOR '$username'@'%' = PASSWORD($quoted)"
+    if [ $server = mysqld ]; then statement="ALTER USER '$username'@'%' IDENTIFIED BY $quoted"; fi
     [ "$(stored password)" = "id$password_id" ] || replicated_sql 2>/dev/null <<END
-ALTER USER '$username'@'%' IDENTIFIED BY '${password//\'/\'\'}';
+$statement;
 FLUSH LOCAL PRIVILEGES;
 REPLACE INTO mysql.rds_state VALUES ('password', 'id$password_id');
 END

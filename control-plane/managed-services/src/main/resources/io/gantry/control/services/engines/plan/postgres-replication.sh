@@ -84,6 +84,13 @@ copy_primary() {
     return 1
 }
 
+# Continues after an interruption at any point.
+install_copy() {
+    if [ -d /data/copy ]; then
+        store /data/incomplete </dev/null && rm -rf "$PGDATA" && rm /data/incomplete && mv /data/copy "$PGDATA" && sync /data || exit 3
+    fi
+}
+
 # Rewinds a former primary, or else copies the new one. Usable data stays until the copy is complete.
 follow_primary() {
     local attempts=0

@@ -9,13 +9,6 @@ explain() {
     if [ "$1" != "$(content "$run/failure")" ]; then echo "$1" | tee "$run/failure"; fi
 }
 
-# Continues after an interruption at any point.
-install_copy() {
-    if [ -d /data/copy ]; then
-        store /data/incomplete </dev/null && rm -rf /data/db && rm /data/incomplete && mv /data/copy /data/db && sync /data || exit 3
-    fi
-}
-
 # A client that cancels a commit which waits for the standby is told that it succeeded, although a new primary lacks it.
 # So a primary that is cut off is closed to its users. The standby can still connect.
 watch_isolation() {
