@@ -189,6 +189,30 @@ final class SmallStandbyTest {
     }
 
     @Test
+    void aReplacedStandbyIsUsedIfThePrimaryIsLostBeforeItsSuccessorHasData() {
+        addWorkers(2, 100);
+        create(r -> r.engine("postgres"));
+        FakeVolumeWorker first = workerOf(server().primary());
+        FakeVolumeWorker second = workerOf(server().standby());
+        second.crash();
+        pass(90);
+        assertThat(server().standby().number()).isEqualTo(3);
+
+        first.crash();
+        ecs.deregisterContainerInstance(
+                r -> r.containerInstance(first.id.toString()).force(true));
+        pass(10);
+        second.connect();
+        pass(60);
+        assertThat(database().statusInfos().getFirst().message()).contains("--force-failover");
+        rds.rebootDBInstance(r -> r.dbInstanceIdentifier("shop").forceFailover(true));
+        pass(60);
+
+        assertThat(server().primary().number()).isEqualTo(2);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
     void anEngineHasTimeToRestartBeforeItsStandbyTakesOver() {
         addWorkers(2, 100);
         create(_ -> {});

@@ -24,6 +24,7 @@ import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,15 @@ public record ServerCopy(State state, String serverId, int number) {
         Resource<Server> row = EngineState.SERVERS.find(state, serverId);
         return new ServerCopy(
                 state, serverId, (row == null ? Roles.FIRST : row.model().roles()).primary());
+    }
+
+    /** The latest member before the standby whose volume still exists. It is kept until the standby is in sync. */
+    public static Optional<ServerCopy> formerStandby(State state, String serverId, Roles roles) {
+        return IntStream.iterate(roles.standby() - 1, number -> number > 0, number -> number - 1)
+                .filter(number -> number != roles.primary())
+                .mapToObj(number -> new ServerCopy(state, serverId, number))
+                .filter(member -> !member.isEmpty() && !member.isUnusable())
+                .findFirst();
     }
 
     /** Whether the pool has a worker for a standby of this member. One that is lost may return, so it counts. */

@@ -24,6 +24,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Intent;
@@ -146,7 +147,28 @@ public final class Provisioning {
         }
         name();
         allMembers().forEach(this::isolateStoppedTasks);
-        allMembers().filter(member -> !members.contains(member.number())).forEach(this::retire);
+        allMembers()
+                .filter(member -> !members.contains(member.number()))
+                .filter(member -> member.service() != null || !mayBeNeeded(member))
+                .forEach(this::retire);
+    }
+
+    /** A replaced standby has the only other copy until its successor is in sync. A live one makes room for that. */
+    private boolean mayBeNeeded(ServerCopy former) {
+        Roles roles = view.server().roles();
+        return !spec.isCache()
+                && former.number() < roles.standby()
+                && roles.replication() != Roles.Replication.IN_SYNC
+                && !former.isEmpty()
+                && !former.isUnusable()
+                && (!isConnected(former)
+                        || !isConnected(view.primary())
+                        || view.server().status().fault() != null);
+    }
+
+    private static boolean isConnected(ServerCopy member) {
+        Worker worker = member.worker();
+        return member.isShared() || (worker != null && worker.connected());
     }
 
     private Stream<ServerCopy> allMembers() {

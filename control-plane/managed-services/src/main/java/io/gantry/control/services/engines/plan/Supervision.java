@@ -15,12 +15,14 @@ import io.gantry.control.services.engines.core.Report;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Roles.Replication;
 import io.gantry.control.services.engines.core.Server;
+import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.core.Verification;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +106,15 @@ public final class Supervision {
         Task primaryTask = view.primary().task();
         Roles next;
         boolean rescues = forced && view.primary().isLost(0);
-        if (spec.holdsQueues() && view.primary().isLost(0) && seen.standby().lacksData()) {
+        Optional<ServerCopy> former = view.primary().isLost(0)
+                        && (!view.hasStandbyCopy() || seen.standby().lacksData())
+                ? ServerCopy.formerStandby(view.state(), spec.id(), roles)
+                : Optional.empty();
+        if (former.isPresent()) {
+            next = roles.withStandby(former.get().number());
+        } else if (spec.holdsQueues()
+                && view.primary().isLost(0)
+                && seen.standby().lacksData()) {
             // Without any member that has data, the owner replaces the server.
             next = roles.withStandby(0);
         } else if (rescues || (spec.holdsQueues() && view.primary().isGone())) {

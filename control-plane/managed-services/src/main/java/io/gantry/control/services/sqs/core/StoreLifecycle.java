@@ -211,10 +211,11 @@ public final class StoreLifecycle implements ServerOwner {
             return false;
         }
         Roles roles = server.model().roles();
-        return roles.members().stream()
-                .map(number -> new ServerCopy(state, row.id(), number))
-                .allMatch(member -> member.isGone()
-                        || (member.number() != roles.primary() && member.volume() != null && member.isEmpty()));
+        return ServerCopy.formerStandby(state, row.id(), roles).isEmpty()
+                && roles.members().stream()
+                        .map(number -> new ServerCopy(state, row.id(), number))
+                        .allMatch(member -> member.isGone()
+                                || (member.number() != roles.primary() && member.volume() != null && member.isEmpty()));
     }
 
     /**
