@@ -57,6 +57,7 @@ import io.gantry.worker.process.ProcessRuntime;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
@@ -86,7 +87,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,7 @@ final class WorkerParts implements AutoCloseable {
     private final AtomicReference<@Nullable WorkerLogic> logic = new AtomicReference<>();
     private final @Nullable EndpointServer endpoints;
     private final Volumes volumes;
-    private final LongAdder droppedLogEvents = new LongAdder();
+    private final LogLosses logLosses = new LogLosses();
     private volatile boolean usesContainerEngine;
     private final List<Path> watchedDirectories = new ArrayList<>();
     private volatile @Nullable ContainerRuntime runtime;
@@ -207,7 +207,7 @@ final class WorkerParts implements AutoCloseable {
                         this::statistics,
                         task -> networks == null ? null : networks.tasks().namespace(task),
                         this::hostFacts,
-                        droppedLogEvents::sum,
+                        logLosses,
                         new EcsCalls(transport, Clock.system(), nodes.endpoints()),
                         new KeySigner(accessKey(config), config.region()),
                         Clock.system()));
@@ -246,7 +246,7 @@ final class WorkerParts implements AutoCloseable {
                 new LogsClient(logsTransport, nodes.endpoints()),
                 new LogCredentials(credentials::get, accessKey(config), this::containerInstanceArn),
                 config.dataDirectory().resolve("awslogs"),
-                droppedLogEvents::add);
+                logLosses);
         runtime = containers;
         Path fenced = config.dataDirectory().toAbsolutePath().resolve("fence");
         Guard guard = containers.guard(fenced);
@@ -272,8 +272,7 @@ final class WorkerParts implements AutoCloseable {
         logic.set(tasks);
         MetricsSettings metrics = config.metrics();
         if (metrics != null) {
-            MetricsServer.listen(
-                    vertx, metrics, () -> MetricsText.of(droppedLogEvents.sum(), tasks.state(), containers.usage()));
+            MetricsServer.listen(vertx, metrics, () -> MetricsText.of(logLosses, tasks.state(), containers.usage()));
         }
         List<FoundContainer> found = adopt(containers);
         if (balancers != null) {

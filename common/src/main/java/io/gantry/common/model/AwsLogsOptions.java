@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The options of the awslogs log driver.
  *
  * @param eventStart matches the first line of each event; null if every line is an event
- * @param maxBufferBytes null in blocking mode
+ * @param maxBufferBytes null unless the options ask for non-blocking mode
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
  */
@@ -80,6 +80,11 @@ public record AwsLogsOptions(
                                         MODE, options.containsKey(MAX_BUFFER_SIZE) ? "non-blocking" : ""))
                         ? maxBufferBytes(options)
                         : null);
+    }
+
+    /** Whether the container must wait for the delivery of its output. As in ECS, that is not the default. */
+    public static boolean isBlocking(Map<String, String> options) {
+        return "blocking".equals(options.get(MODE));
     }
 
     /** The name of a container's log stream; without a prefix, ECS uses the container's id. */

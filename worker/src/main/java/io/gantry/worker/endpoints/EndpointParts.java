@@ -5,11 +5,11 @@ import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.endpoints.document.HostFacts;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.RequestSigner;
 import java.nio.file.Path;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ public record EndpointParts(
         Function<ContainerKey, @Nullable String> statistics,
         Function<AcsTask, @Nullable Path> namespaces,
         Function<AcsTask, HostFacts> host,
-        LongSupplier droppedLogEvents,
+        LogLosses logLosses,
         EcsCalls calls,
         RequestSigner worker,
         Clock clock) {}

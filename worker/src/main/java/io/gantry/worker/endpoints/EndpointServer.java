@@ -73,7 +73,7 @@ public final class EndpointServer implements AutoCloseable {
                 new TaskProtection(tasks, parts.credentials(), parts.calls(), parts.cluster(), parts.region()),
                 new FaultRoutes(tasks, parts.namespaces(), parts.clock()),
                 identity);
-        introspection = new Introspection(tasks, parts.cluster(), parts.instanceArn(), parts.droppedLogEvents());
+        introspection = new Introspection(tasks, parts.cluster(), parts.instanceArn(), parts.logLosses());
         registrations = new Registrations(settings.directory(), identity.substring(SharedAddress.IDENTITY.length()));
         forwarding = new Forwarding(registrations);
     }

@@ -10,10 +10,10 @@ import io.gantry.worker.endpoints.document.TaskDocument;
 import io.gantry.worker.endpoints.http.Reply;
 import io.gantry.worker.endpoints.http.Request;
 import io.gantry.worker.endpoints.metrics.MetricsText;
+import io.gantry.worker.runtime.LogLosses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,13 @@ final class Introspection {
     private final LocalTasks tasks;
     private final String cluster;
     private final Supplier<@Nullable String> instanceArn;
-    private final LongSupplier droppedLogEvents;
+    private final LogLosses logLosses;
 
-    Introspection(
-            LocalTasks tasks, String cluster, Supplier<@Nullable String> instanceArn, LongSupplier droppedLogEvents) {
+    Introspection(LocalTasks tasks, String cluster, Supplier<@Nullable String> instanceArn, LogLosses logLosses) {
         this.tasks = tasks;
         this.cluster = cluster;
         this.instanceArn = instanceArn;
-        this.droppedLogEvents = droppedLogEvents;
+        this.logLosses = logLosses;
     }
 
     Reply answer(Request request) {
@@ -55,7 +54,7 @@ final class Introspection {
 
     /** In the text format of Prometheus. */
     private Reply metrics() {
-        return Reply.text(200, MetricsText.ofWorker(droppedLogEvents.getAsLong()));
+        return Reply.text(200, MetricsText.ofWorker(logLosses));
     }
 
     private Reply metadata() {

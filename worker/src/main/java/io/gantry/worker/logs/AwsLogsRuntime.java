@@ -16,6 +16,7 @@ import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.ContainerRuntime.Storage;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.NamedFailureException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,7 +58,6 @@ public final class AwsLogsRuntime implements ContainerRuntime {
      * @param engine creates the wrapped runtime, given the receiver of its events
      * @param journaled the tasks that a previous worker process left
      * @param directory for checkpoints
-     * @param onDropped receives the number of events each time some are dropped
      */
     public AwsLogsRuntime(
             Function<Consumer<AgentEvent>, ContainerRuntime> engine,
@@ -67,12 +66,12 @@ public final class AwsLogsRuntime implements ContainerRuntime {
             LogsClient client,
             LogCredentials credentials,
             Path directory,
-            LongConsumer onDropped) {
+            LogLosses losses) {
         this.events = events;
         this.journaled = journaled;
         this.engine = engine.apply(this::onEvent);
         context = new ContainerLog.Context(
-                client, credentials, this.engine.streams(), directory, new BatchBudget(), onDropped);
+                client, credentials, this.engine.streams(), directory, new BatchBudget(), losses);
     }
 
     private void onEvent(AgentEvent event) {

@@ -2,6 +2,7 @@ package io.gantry.worker.logs;
 
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.StreamPeer.Output;
+import io.gantry.worker.runtime.WriteCredit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,10 +20,16 @@ final class BatchReader implements AutoCloseable {
     private static final Duration MULTILINE_TIMEOUT = Duration.ofMillis(800);
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
 
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MAX_SEEK_TIME = Duration.ofMinutes(2);
+
     private final Source source;
+    private final WriteCredit credit;
+    private final Runnable onGap;
     private final EventSplitter splitter;
     private @Nullable OutputReader reader;
     private long lastChunkNanos = System.nanoTime();
+    private boolean delivered;
     private boolean failing;
     private boolean ended;
 
@@ -31,7 +38,9 @@ final class BatchReader implements AutoCloseable {
         OutputReader open(Map<Output, OutputReader.Position> from) throws IOException;
     }
 
-    BatchReader(Source source, EventSplitter splitter) {
+    BatchReader(Source source, EventSplitter splitter, WriteCredit credit, Runnable onGap) {
+        this.credit = credit;
+        this.onGap = onGap;
         this.source = source;
         this.splitter = splitter;
     }
@@ -65,15 +74,30 @@ final class BatchReader implements AutoCloseable {
         if (open == null) {
             open = source.open(splitter.state().positions());
             reader = open;
+            delivered = false;
         }
         OutputReader.Chunk chunk = open.poll(POLL_INTERVAL);
         if (chunk != null) {
             lastChunkNanos = System.nanoTime();
+            delivered = true;
+            credit.read(chunk, System.currentTimeMillis());
+            if (chunk.followsGap()) {
+                onGap.run();
+            }
             return splitter.accept(chunk);
         }
         if (open.ended()) {
             ended = true;
             return splitter.finish();
+        }
+        if (!delivered && System.nanoTime() - lastChunkNanos < MAX_SEEK_TIME.toNanos()) {
+            credit.seeking(System.currentTimeMillis());
+        }
+        // Docker 20.10 stops following a log that it rotates while it sends the older records.
+        if (delivered
+                && System.nanoTime() - lastChunkNanos > STALL_TIMEOUT.toNanos()
+                && credit.holds(System.currentTimeMillis())) {
+            throw new IOException("the engine does not send what the container has written");
         }
         return System.nanoTime() - lastChunkNanos < MULTILINE_TIMEOUT.toNanos() ? List.of() : splitter.flush();
     }

@@ -6,7 +6,9 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerStreams;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.NamedFailureException;
+import io.gantry.worker.runtime.WriteCredit;
 import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,8 @@ final class ContainerLog {
     private final Map<String, String> options;
     private final Context context;
     private final Path checkpoint;
+    private final WriteCredit credit = new WriteCredit();
+    private volatile @Nullable Thread throttle;
     private volatile @Nullable String runtimeId;
     private @Nullable Thread shipper;
     private boolean runRequested;
@@ -47,7 +50,7 @@ final class ContainerLog {
             ContainerStreams streams,
             Path directory,
             BatchBudget budget,
-            LongConsumer onDropped) {}
+            LogLosses losses) {}
 
     private ContainerLog(AcsTask task, String containerName, Map<String, String> options, Context context) {
         this.task = task;
@@ -109,6 +112,7 @@ final class ContainerLog {
      */
     void createStream(String id) throws InterruptedException {
         runtimeId = id;
+        startThrottle(id);
         long deadline = System.nanoTime() + CREATE_TIMEOUT.toNanos();
         while (true) {
             try {
@@ -128,6 +132,30 @@ final class ContainerLog {
                 }
                 Thread.sleep(CREATE_RETRY_DELAY);
             }
+        }
+    }
+
+    /** In blocking mode, makes the container wait for the shipper. It first runs before the container starts. */
+    private void startThrottle(String id) {
+        Thread running = throttle;
+        if (!AwsLogsOptions.isBlocking(options) || (running != null && running.isAlive())) {
+            return;
+        }
+        try {
+            throttle = context.streams().throttle(id, credit);
+        } catch (IOException | RuntimeException failure) {
+            log.atWarn()
+                    .addKeyValue("task", task.arn())
+                    .addKeyValue("error", failure.getMessage())
+                    .log("cannot slow a container's output");
+        }
+    }
+
+    private void stopThrottle() {
+        Thread running = throttle;
+        throttle = null;
+        if (running != null) {
+            running.interrupt();
         }
     }
 
@@ -167,8 +195,11 @@ final class ContainerLog {
                 return;
             }
             try (BatchBudget.Share share = context.budget().share()) {
-                BatchReader.Source source = from -> context.streams().output(id, from);
-                new LogShipper(stream(id), source, checkpoint, share, context.onDropped()).run();
+                BatchReader.Source source = from -> {
+                    startThrottle(id);
+                    return context.streams().output(id, from);
+                };
+                new LogShipper(stream(id), source, checkpoint, share, credit, context.losses()).run();
             } catch (IOException | RuntimeException failure) {
                 log.atError()
                         .setCause(failure)
@@ -177,6 +208,8 @@ final class ContainerLog {
                         .log("log shipper failed");
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
+            } finally {
+                stopThrottle();
             }
         }
     }
@@ -194,6 +227,7 @@ final class ContainerLog {
     /** Stops shipping for good and keeps the checkpoint. */
     synchronized void stop() {
         stopped = true;
+        stopThrottle();
         if (shipper != null) {
             shipper.interrupt();
         }

@@ -1,12 +1,14 @@
 package io.gantry.worker.logs;
 
+import io.gantry.worker.runtime.LogLosses;
+import io.gantry.worker.runtime.WriteCredit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +18,8 @@ final class LogShipper {
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(5);
 
+    private static final String MARKER = "[gantry] dropped ";
+
     /** Buffers are on the worker's heap, whatever size a task definition asks for. */
     private static final long MAX_BUFFER_BYTES = 32L << 20;
 
@@ -23,7 +27,8 @@ final class LogShipper {
     private final BatchReader.Source source;
     private final Path file;
     private final BatchBudget.Share budget;
-    private final LongConsumer onDropped;
+    private final WriteCredit credit;
+    private final LogLosses losses;
     private final Deque<Checkpoint> unsent = new ArrayDeque<>();
     private long unsentBytes;
     private long nextOffset;
@@ -36,10 +41,21 @@ final class LogShipper {
     /** Dropped events that are not reported yet. */
     private long dropped;
 
+    /** Dropped events that the stream does not mention yet. */
+    private long unmarked;
+
+    private String dropCause = "";
+
     LogShipper(
-            LogStream stream, BatchReader.Source source, Path file, BatchBudget.Share budget, LongConsumer onDropped) {
+            LogStream stream,
+            BatchReader.Source source,
+            Path file,
+            BatchBudget.Share budget,
+            WriteCredit credit,
+            LogLosses losses) {
         this.budget = budget;
-        this.onDropped = onDropped;
+        this.credit = credit;
+        this.losses = losses;
         this.stream = stream;
         this.source = source;
         this.file = file;
@@ -55,15 +71,15 @@ final class LogShipper {
         nextOffset = saved.offset();
         enqueue(saved.events(), saved.state());
         checkpointed = true;
-        try (var reader =
-                new BatchReader(source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
+        try (var reader = new BatchReader(
+                source, new EventSplitter(stream.options().eventStart(), saved.state()), credit, this::reportGap)) {
             while (!unsent.isEmpty() || !reader.ended()) {
                 if (!unsent.isEmpty()) {
                     sendWithRetries(reader);
                     continue;
                 }
                 List<LogEvent> events = read(reader);
-                if (!events.isEmpty()) {
+                if (!events.isEmpty() || unmarked > 0) {
                     enqueue(events, reader.state());
                 }
             }
@@ -82,10 +98,21 @@ final class LogShipper {
     }
 
     private void enqueue(List<LogEvent> events, EventSplitter.State state) {
-        var batch = new Checkpoint(nextOffset, List.copyOf(events), state);
+        List<LogEvent> marked = new ArrayList<>(events);
+        if (unmarked > 0) {
+            long millis =
+                    events.isEmpty() ? state.latestMillis() : events.getFirst().timestamp();
+            marked.addFirst(marker(millis, unmarked));
+            unmarked = 0;
+        }
+        var batch = new Checkpoint(nextOffset, marked, state);
         unsent.add(batch);
         unsentBytes += batch.size();
         nextOffset = batch.endOffset();
+    }
+
+    private LogEvent marker(long millis, long count) {
+        return new LogEvent(millis, MARKER + count + " log events: " + dropCause);
     }
 
     private void sendWithRetries(BatchReader reader) throws InterruptedException {
@@ -134,7 +161,12 @@ final class LogShipper {
                         .addKeyValue("stream", stream.name())
                         .addKeyValue("error", error.getMessage())
                         .log("log events rejected");
+                dropCause = "CloudWatch Logs rejected them";
                 dropped += request.size();
+                // A rejected marker gets no further one, or a quiet container would send them for ever.
+                unmarked += request.stream()
+                        .filter(event -> !event.message().startsWith(MARKER))
+                        .count();
             }
             acknowledged += request.size();
         }
@@ -155,13 +187,32 @@ final class LogShipper {
             while (kept < events.size() && events.get(kept).size() <= free) {
                 free -= events.get(kept++).size();
             }
-            if (kept > 0) {
-                enqueue(events.subList(0, kept), reader.state());
+            int excess = events.size() - kept;
+            List<LogEvent> buffered = new ArrayList<>(events.subList(0, kept));
+            if (excess > 0) {
+                dropCause = "max-buffer-size was full";
+                dropped += excess;
             }
-            dropped += events.size() - kept;
+            if (kept == 0) {
+                unmarked += excess;
+                continue;
+            }
+            // The batch's checkpoint lies after the dropped events, so the same batch must mention them.
+            if (excess > 0) {
+                buffered.add(marker(events.get(kept).timestamp(), excess));
+            }
+            enqueue(buffered, reader.state());
         }
         reportDrops();
         Thread.sleep(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+    }
+
+    private void reportGap() {
+        log.atWarn()
+                .addKeyValue("group", stream.options().group())
+                .addKeyValue("stream", stream.name())
+                .log("output deleted before it was shipped");
+        losses.gaps().increment();
     }
 
     private void reportDrops() {
@@ -171,7 +222,7 @@ final class LogShipper {
                     .addKeyValue("stream", stream.name())
                     .addKeyValue("dropped", dropped)
                     .log("log events dropped");
-            onDropped.accept(dropped);
+            losses.events().add(dropped);
             dropped = 0;
         }
     }

@@ -76,7 +76,8 @@ final class ProcessOutputReader implements OutputReader {
         }
         var end = new Position(start + bytes.length, 0);
         positions.put(output, end);
-        return new Chunk(output, System.currentTimeMillis(), new String(bytes, StandardCharsets.ISO_8859_1), end);
+        var chunk = new Chunk(output, System.currentTimeMillis(), new String(bytes, StandardCharsets.ISO_8859_1), end);
+        return start > position ? chunk.afterGap((start - position) + " bytes of output") : chunk;
     }
 
     @Override

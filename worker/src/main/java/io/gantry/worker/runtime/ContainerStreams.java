@@ -46,6 +46,15 @@ public interface ContainerStreams {
     OutputReader output(String runtimeId, Map<StreamPeer.Output, OutputReader.Position> from) throws IOException;
 
     /**
+     * Makes a container wait in its writes while {@code credit} holds it. The container need not have started.
+     *
+     * @return the thread that does so until the container exits or it is interrupted; null if this runtime cannot
+     */
+    default @Nullable Thread throttle(String runtimeId, WriteCredit credit) throws IOException {
+        return null;
+    }
+
+    /**
      * Executes a command beside the container's own; it is ended if the other end leaves.
      *
      * @return the command's exit code

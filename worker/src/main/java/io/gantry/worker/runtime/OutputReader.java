@@ -23,8 +23,19 @@ public interface OutputReader extends AutoCloseable {
      *
      * @param bytes one char for each byte (ISO 8859-1)
      * @param end where to resume after this chunk
+     * @param followsGap whether the runtime has deleted unread output before it
      */
-    record Chunk(Output output, long timeMillis, String bytes, Position end) {}
+    record Chunk(Output output, long timeMillis, String bytes, Position end, boolean followsGap) {
+        public Chunk(Output output, long timeMillis, String bytes, Position end) {
+            this(output, timeMillis, bytes, end, false);
+        }
+
+        /** The same after a line that names the lost output. That also ends a line whose rest is lost. */
+        public Chunk afterGap(String lost) {
+            String notice = "\n[gantry] dropped " + lost + ": the worker's log files were full\n";
+            return new Chunk(output, timeMillis, notice + bytes, end, true);
+        }
+    }
 
     /** The next chunk; null if none arrives within {@code timeout} or the output has ended. */
     @Nullable Chunk poll(Duration timeout) throws IOException, InterruptedException;

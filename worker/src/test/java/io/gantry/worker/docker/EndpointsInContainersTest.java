@@ -31,6 +31,7 @@ import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.endpoints.EndpointSettings;
 import io.gantry.worker.endpoints.document.HostFacts;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;
 import io.gantry.worker.session.AccessKey;
@@ -181,7 +182,7 @@ final class EndpointsInContainersTest {
                         asked -> runtime().statistics(asked),
                         _ -> null,
                         _ -> HostFacts.NONE,
-                        () -> 0,
+                        new LogLosses(),
                         new EcsCalls(transport, Clock.system(), List.of()),
                         new KeySigner(() -> new AccessKey("A", "S", null), "eu-central-1"),
                         Clock.system()));

@@ -9,6 +9,7 @@ import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.endpoints.document.HostFacts;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
@@ -45,6 +46,7 @@ class EndpointServerTest {
     private static final String TAGS = "{\"tags\":[{\"key\":\"team\",\"value\":\"blue\"}]}";
     private static final String STATE = "/task-protection/v1/state";
 
+    private final LogLosses losses = new LogLosses();
     private final Vertx vertx = Vertx.vertx();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -74,7 +76,7 @@ class EndpointServerTest {
                         this::reading,
                         _ -> null,
                         _ -> HostFacts.NONE,
-                        () -> 700,
+                        losses,
                         new EcsCalls(ecs, Clock.system(), List.of(URI.create("http://a:1"), URI.create("http://b:2"))),
                         new KeySigner(() -> new AccessKey("AKWORKER", "x", null), "us-east-1"),
                         Clock.system()));
@@ -350,7 +352,10 @@ class EndpointServerTest {
 
     @Test
     void droppedLogEventsAreAMetricForOperatorsOnly() {
+        losses.events().add(700);
+        losses.gaps().add(2);
         assertThat(ask(introspectionPort, "GET", "/metrics", "").body())
+                .contains("counter\ngantry_worker_log_gaps_total 2\n")
                 .endsWith("counter\ngantry_worker_log_events_dropped_total 700\n");
         assertThat(get("/metrics").statusCode()).isEqualTo(404);
     }

@@ -9,6 +9,7 @@ import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.endpoints.document.HostFacts;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
@@ -61,7 +62,7 @@ final class TaskSharesTest {
                         _ -> null,
                         _ -> null,
                         _ -> HostFacts.NONE,
-                        () -> 0,
+                        new LogLosses(),
                         new EcsCalls(new FakeEcs(), time, List.of(URI.create("http://127.0.0.1:1"))),
                         new KeySigner(() -> new AccessKey("id", "x", null), "us-east-1"),
                         time));

@@ -14,6 +14,7 @@ import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.runtime.ContainerRuntime;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.session.AccessKey;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ public abstract class AwsLogsRuntimeTest {
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
     private final String id = UUID.randomUUID().toString();
     private final ContainerKey key = new ContainerKey("arn:aws:ecs:us-east-1:123456789012:task/demo/" + id, "web");
+    protected final LogLosses losses = new LogLosses();
     private AgentState state = AgentState.EMPTY;
     private AcsTask task;
     private ContainerRuntime runtime;
@@ -58,7 +60,7 @@ public abstract class AwsLogsRuntimeTest {
                         () -> new AccessKey("WORKER", "secret", null),
                         () -> "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
                 directory.resolve("awslogs"),
-                _ -> {});
+                losses);
         runtime.adopt();
     }
 
@@ -105,8 +107,17 @@ public abstract class AwsLogsRuntimeTest {
         }
     }
 
-    private static void until(Callable<Boolean> condition) {
+    protected static void until(Callable<Boolean> condition) {
         Await.seconds(60).everyMillis(20).until("the condition", condition);
+    }
+
+    /** Makes the server store only the first word of each event. */
+    protected final void keepFirstWords() {
+        server.stored = message -> message.split(" ", 2)[0];
+    }
+
+    protected final void setOutage(boolean down) {
+        server.down = down;
     }
 
     protected final List<String> messages() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 
 /** An in-memory CloudWatch Logs with the request limits of AWS and deduplication by offset. */
@@ -23,6 +24,7 @@ final class FakeLogs implements Transport {
     volatile boolean quotaFull;
     volatile boolean loseResponses;
     volatile boolean down;
+    volatile UnaryOperator<String> stored = message -> message;
     final AtomicInteger refused = new AtomicInteger();
     volatile int maxRequestLength;
     final AtomicInteger puts = new AtomicInteger();
@@ -80,7 +82,7 @@ final class FakeLogs implements Transport {
             return "InvalidParameterException";
         }
         long known = stored.size() - Long.parseLong(headers.get("x-gantry-log-offset"));
-        messages.stream().skip(known).forEach(stored::add);
+        messages.stream().skip(known).map(this.stored).forEach(stored::add);
         return "";
     }
 

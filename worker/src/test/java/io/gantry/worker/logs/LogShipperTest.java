@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.time.Await;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.StreamPeer.Output;
+import io.gantry.worker.runtime.WriteCredit;
 import io.gantry.worker.session.AccessKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,18 +61,27 @@ final class LogShipperTest {
                 options,
                 "s");
 
-        var dropped = new LongAdder();
+        var losses = new LogLosses();
         new LogShipper(
                         stream,
                         _ -> new Lines(),
                         directory.resolve("checkpoint"),
                         new BatchBudget().share(),
-                        dropped::add)
+                        new WriteCredit(),
+                        losses)
                 .run();
 
         // Each event counts 10,000 bytes.
-        assertThat(server.messages("s").equals(LINES.subList(0, 300))).isTrue();
-        assertThat(dropped.sum()).isEqualTo(700);
+        List<String> messages = server.messages("s");
+        assertThat(messages.subList(0, 300).equals(LINES.subList(0, 300))).isTrue();
+        assertThat(messages.stream()
+                        .skip(300)
+                        .map(marker -> marker.replaceFirst(
+                                "^\\[gantry] dropped (\\d+) log events: max-buffer-size was full$", "$1"))
+                        .mapToInt(Integer::parseInt)
+                        .sum())
+                .isEqualTo(700);
+        assertThat(losses.events().sum()).isEqualTo(700);
     }
 
     private LogShipper shipper(Long maxBufferBytes, BatchBudget budget) {
@@ -80,7 +90,13 @@ final class LogShipperTest {
                 () -> List.of(new AccessKey("id", "secret", null)),
                 new AwsLogsOptions("g", "eu-west-1", null, true, null, maxBufferBytes),
                 "s");
-        return new LogShipper(stream, _ -> new Lines(), directory.resolve("checkpoint"), budget.share(), _ -> {});
+        return new LogShipper(
+                stream,
+                _ -> new Lines(),
+                directory.resolve("checkpoint"),
+                budget.share(),
+                new WriteCredit(),
+                new LogLosses());
     }
 
     @Test

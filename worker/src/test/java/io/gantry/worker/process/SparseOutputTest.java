@@ -22,7 +22,9 @@ final class SparseOutputTest {
         assertThat(Files.readString(file)).isEqualTo("\0".repeat(8_192) + "b".repeat(4_096));
         try (var reader = new ProcessOutputReader(directory, Map.of(), () -> false)) {
             OutputReader.Chunk chunk = reader.poll(Duration.ZERO);
-            assertThat(chunk.bytes()).isEqualTo("b".repeat(4_096));
+            assertThat(chunk.bytes())
+                    .isEqualTo("\n[gantry] dropped 8192 bytes of output: the worker's log files were full\n"
+                            + "b".repeat(4_096));
             assertThat(chunk.end().mark()).isEqualTo(12_288);
         }
     }

@@ -13,12 +13,16 @@ public enum ContainerEngineKind {
     PODMAN;
 
     public static ContainerEngineKind of(DockerClient client) {
-        List<VersionComponent> components = client.versionCmd().exec().getComponents();
-        if (components != null && components.stream().anyMatch(one -> "Podman Engine".equals(one.getName()))) {
+        if (isPodman(client)) {
             return PODMAN;
         }
         String storage = String.valueOf(client.infoCmd().exec().getDriverStatuses());
         return storage.contains("io.containerd.snapshotter") ? DOCKER_CONTAINERD : DOCKER;
+    }
+
+    public static boolean isPodman(DockerClient client) {
+        List<VersionComponent> components = client.versionCmd().exec().getComponents();
+        return components != null && components.stream().anyMatch(one -> "Podman Engine".equals(one.getName()));
     }
 
     public static boolean isBeforeDocker23(@Nullable String version) {

@@ -56,18 +56,29 @@ public final class ContainerEngineSocket implements Closeable {
      */
     public static ContainerEngineSocket start(DefaultDockerClientConfig engine, String execId, boolean tty)
             throws IOException {
+        return upgrade(engine, "/exec/" + execId + "/start", "{\"Detach\":false,\"Tty\":%b}".formatted(tty));
+    }
+
+    /** Receives what a container writes from now on; it need not have started. */
+    public static ContainerEngineSocket attach(DefaultDockerClientConfig engine, String containerId)
+            throws IOException {
+        return upgrade(engine, "/containers/" + containerId + "/attach?stream=1&stdout=1&stderr=1", "");
+    }
+
+    private static ContainerEngineSocket upgrade(DefaultDockerClientConfig engine, String path, String json)
+            throws IOException {
         ContainerEngineSocket socket = connect(engine);
         try {
-            byte[] body = "{\"Detach\":false,\"Tty\":%b}".formatted(tty).getBytes(StandardCharsets.US_ASCII);
+            byte[] body = json.getBytes(StandardCharsets.US_ASCII);
             String head = """
-                    POST %s/exec/%s/start HTTP/1.1
+                    POST %s%s HTTP/1.1
                     Host: localhost
                     Content-Type: application/json
                     Content-Length: %d
                     Connection: Upgrade
                     Upgrade: tcp
 
-                    """.formatted(ApiVersion.pathPrefix(engine), execId, body.length)
+                    """.formatted(ApiVersion.pathPrefix(engine), path, body.length)
                     .replace("\n", "\r\n");
             socket.out.write(head.getBytes(StandardCharsets.US_ASCII));
             socket.out.write(body);

@@ -27,6 +27,11 @@ final class DockerLogRecords {
     private final Map<Output, Latest> latest = new EnumMap<>(Output.class);
     private final Set<Output> delivered = EnumSet.noneOf(Output.class);
 
+    /** The time of the last record that was read, here or before {@code from}; 0 if there is none. */
+    private long readNanos;
+
+    private boolean gap;
+
     /** The last record of an output, and the first one with the same timestamp. */
     private record Latest(Position position, String first, boolean endedLine) {
         static final Latest NONE = new Latest(Position.START, "", false);
@@ -40,6 +45,16 @@ final class DockerLogRecords {
     DockerLogRecords(Map<Output, Position> from, boolean engineReplays) {
         skipThrough = new HashMap<>(from);
         this.engineReplays = engineReplays;
+        readNanos = from.values().stream().mapToLong(Position::mark).max().orElse(0);
+    }
+
+    long readNanos() {
+        return readNanos;
+    }
+
+    /** Makes the next chunk say that output before it is lost. */
+    void markGap() {
+        gap = true;
     }
 
     /**
@@ -51,14 +66,15 @@ final class DockerLogRecords {
     @Nullable Chunk next(Output output, String record) throws IOException {
         Latest previous = latest.getOrDefault(output, Latest.NONE);
         long previousNanos = previous.position().mark();
-        int space = record.indexOf(' ');
-        Long stamped = space < 0 || space > MAX_TIMESTAMP_LENGTH ? null : nanos(record.substring(0, space));
+        Long stamped = nanos(record);
         // A record without a timestamp continues the previous one.
         long nanos = stamped == null ? previousNanos : stamped;
         boolean repeated = nanos < previousNanos || (previous.endedLine() && record.equals(previous.first()));
         if (engineReplays && repeated && delivered.contains(output)) {
             throw new IOException("the engine repeated log records after a rotation");
         }
+        // The engine sends the record at the saved position again, unless it has deleted that.
+        gap |= latest.isEmpty() && readNanos > 0 && nanos > readNanos;
         boolean sameTime = nanos == previousNanos;
         var position = new Position(nanos, sameTime ? previous.position().count() + 1 : 1);
         latest.put(output, new Latest(position, sameTime ? previous.first() : record, record.endsWith("\n")));
@@ -66,11 +82,21 @@ final class DockerLogRecords {
             return null;
         }
         delivered.add(output);
-        return new Chunk(
+        var chunk = new Chunk(
                 output,
                 TimeUnit.NANOSECONDS.toMillis(nanos),
-                stamped == null ? record : record.substring(space + 1),
+                stamped == null ? record : record.substring(record.indexOf(' ') + 1),
                 position);
+        if (gap) {
+            chunk = chunk.afterGap("the output from %s to %s".formatted(time(readNanos), time(nanos)));
+            gap = false;
+        }
+        readNanos = nanos;
+        return chunk;
+    }
+
+    private static Instant time(long nanos) {
+        return Instant.ofEpochMilli(TimeUnit.NANOSECONDS.toMillis(nanos));
     }
 
     private boolean wasRead(Output output, Position position) {
@@ -88,9 +114,14 @@ final class DockerLogRecords {
         return order <= 0;
     }
 
-    private static @Nullable Long nanos(String timestamp) {
+    /** The timestamp of a record; null if it has none. */
+    static @Nullable Long nanos(String record) {
+        int space = record.indexOf(' ');
+        if (space < 0 || space > MAX_TIMESTAMP_LENGTH) {
+            return null;
+        }
         try {
-            return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(timestamp));
+            return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.parse(record.substring(0, space)));
         } catch (DateTimeParseException | ArithmeticException notTimestamp) {
             return null;
         }

@@ -10,6 +10,7 @@ import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,11 @@ final class DockerOutputReader implements OutputReader {
     /** Timestamps of stdout and stderr are not ordered relative to each other. */
     private static final long SINCE_MARGIN_SECONDS = 60;
 
+    /** Less than the time in which a container can fill a log file. */
+    private static final long MIN_GAP_NANOS = Duration.ofMillis(50).toNanos();
+
+    private static final int FRAME_HEAD_BYTES = 8;
+
     private static final Chunk END = new Chunk(Output.STDOUT, 0, "", Position.START);
 
     private final DockerClient client;
@@ -50,6 +56,12 @@ final class DockerOutputReader implements OutputReader {
     private final Thread follower;
     private volatile @Nullable Exception failure;
     private boolean ended;
+
+    /** The follower's: whether its last record had waited in the engine's files, and when it last checked them. */
+    private boolean behind;
+
+    private long checkedNanos;
+    private boolean terminal;
 
     DockerOutputReader(DockerClient client, String runtimeId, Map<Output, Position> from) {
         this.client = client;
@@ -84,6 +96,7 @@ final class DockerOutputReader implements OutputReader {
 
     private void follow(long sinceSeconds) throws IOException, InterruptedException {
         InspectContainerResponse container = inspect();
+        terminal = Boolean.TRUE.equals(container.getConfig().getTty());
         // Docker 20.10 ends a damaged log without an error.
         if (Objects.equals(container.getState().getExitCodeLong(), EXIT_CODE_AFTER_REBOOT)) {
             repair(container);
@@ -99,6 +112,7 @@ final class DockerOutputReader implements OutputReader {
                     .addKeyValue("error", error)
                     .log("the engine cannot read a container's log; skipping to its end");
             if (isRunning(container)) {
+                records.markGap();
                 var _ = read(container, "tail=0");
             }
         }
@@ -154,9 +168,7 @@ final class DockerOutputReader implements OutputReader {
             throws IOException, InterruptedException {
         String path = "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&%s".formatted(runtimeId, range);
         try (ContainerEngineSocket socket = ContainerEngineSocket.get(DockerConnection.settings(), path)) {
-            return Boolean.TRUE.equals(container.getConfig().getTty())
-                    ? readLines(socket.output())
-                    : LogFrames.read(socket.output(), container, this::enqueue);
+            return terminal ? readLines(socket.output()) : LogFrames.read(socket.output(), container, this::enqueue);
         }
     }
 
@@ -180,9 +192,35 @@ final class DockerOutputReader implements OutputReader {
     }
 
     private void enqueue(Output output, String record) throws IOException, InterruptedException {
+        long previousNanos = records.readNanos();
         Chunk chunk = records.next(output, record);
-        if (chunk != null) {
-            queue.put(chunk);
+        if (chunk == null) {
+            return;
+        }
+        long nanos = chunk.end().mark();
+        // The engine skips files in silence when a follower is too far behind. A new reader finds the gap.
+        if (behind && nanos - previousNanos >= MIN_GAP_NANOS && nanos > checkedNanos) {
+            checkedNanos = nowNanos();
+            if (oldestNanos() > previousNanos) {
+                throw new IOException("the engine deleted the log file that was being read");
+            }
+        }
+        queue.put(chunk);
+        behind = nowNanos() - nanos >= MIN_GAP_NANOS;
+    }
+
+    private static long nowNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    }
+
+    /** The time of the oldest record that the engine has; 0 if there is none. */
+    private long oldestNanos() throws IOException {
+        String path = "/containers/%s/logs?stdout=1&stderr=1&timestamps=1".formatted(runtimeId);
+        try (ContainerEngineSocket socket = ContainerEngineSocket.get(DockerConnection.settings(), path)) {
+            var _ = socket.output().readNBytes(terminal ? 0 : FRAME_HEAD_BYTES);
+            byte[] start = socket.output().readNBytes(LogFrames.TIMESTAMP_BYTES);
+            return Objects.requireNonNullElse(
+                    DockerLogRecords.nanos(new String(start, StandardCharsets.ISO_8859_1)), 0L);
         }
     }
 

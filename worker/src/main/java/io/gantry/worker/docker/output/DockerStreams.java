@@ -15,6 +15,7 @@ import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.StreamPeer;
 import io.gantry.worker.runtime.StreamPeer.Output;
+import io.gantry.worker.runtime.WriteCredit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,6 +140,11 @@ public final class DockerStreams implements ContainerStreams {
     @Override
     public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from) {
         return new DockerOutputReader(client, runtimeId, from);
+    }
+
+    @Override
+    public @Nullable Thread throttle(String runtimeId, WriteCredit credit) throws IOException {
+        return DockerThrottle.start(client, runtimeId, credit);
     }
 
     private static void closeQuietly(Closeable copy) {

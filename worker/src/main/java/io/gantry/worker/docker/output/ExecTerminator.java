@@ -37,7 +37,7 @@ final class ExecTerminator {
     }
 
     /** Numbers mean other processes when this worker is in a container itself. */
-    private static boolean isOf(long pid, String containerId) {
+    static boolean isOf(long pid, String containerId) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(pid), "cgroup"))
                     .contains(containerId);

@@ -4,6 +4,7 @@ import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.runtime.ContainerUsage;
+import io.gantry.worker.runtime.LogLosses;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +29,17 @@ public final class MetricsText {
 
     private MetricsText() {}
 
-    public static String ofWorker(long droppedLogEvents) {
-        String name = "gantry_worker_log_events_dropped_total";
-        return header(name, "Log events that the awslogs driver dropped.") + name + ' ' + droppedLogEvents + '\n';
+    public static String ofWorker(LogLosses logLosses) {
+        String gaps = "gantry_worker_log_gaps_total";
+        String events = "gantry_worker_log_events_dropped_total";
+        return header(gaps, "Stretches of output that were deleted before the awslogs driver read them.")
+                + (gaps + ' ' + logLosses.gaps().sum() + '\n')
+                + header(events, "Log events that the awslogs driver dropped.")
+                + (events + ' ' + logLosses.events().sum() + '\n');
     }
 
     /** The worker's own metrics, and six series for each running container. */
-    public static String of(long droppedLogEvents, AgentState state, Map<ContainerKey, ContainerUsage> usage) {
+    public static String of(LogLosses logLosses, AgentState state, Map<ContainerKey, ContainerUsage> usage) {
         var byLabels = new TreeMap<String, ContainerUsage>();
         usage.forEach((key, reading) -> {
             LocalTask task = state.tasks().get(key.taskArn());
@@ -42,7 +47,7 @@ public final class MetricsText {
                 byLabels.put(labels(task, key), reading);
             }
         });
-        var text = new StringBuilder(ofWorker(droppedLogEvents));
+        var text = new StringBuilder(ofWorker(logLosses));
         for (Family family : FAMILIES) {
             String name = "gantry_container_" + family.name();
             text.append(header(name, family.help()));

@@ -26,6 +26,20 @@ final class DockerLogRecordsTest {
     }
 
     @Test
+    void marksAGapOnlyIfTheRecordAtThePositionIsGone() throws IOException {
+        var from = Map.of(STDOUT, new Position(5_000_000, 1), STDERR, new Position(1, 1));
+        var intact = new DockerLogRecords(from, false);
+        assertThat(intact.next(STDOUT, at(5_000_000, "a\n"))).isNull();
+        assertThat(intact.next(STDERR, at(9_000_000, "b\n")).bytes()).isEqualTo("b\n");
+
+        var rotated = new DockerLogRecords(from, false);
+        assertThat(rotated.next(STDERR, at(9_000_000, "b\n")).bytes())
+                .contains("dropped the output from 1970-01-01T00:00:00.005Z to 1970-01-01T00:00:00.009Z")
+                .endsWith("\nb\n");
+        assertThat(rotated.next(STDOUT, at(9_000_001, "c\n")).followsGap()).isFalse();
+    }
+
+    @Test
     void detectsRepetitionsOnlyOfEnginesThatRepeat() throws IOException {
         var repeating = new DockerLogRecords(Map.of(), true);
         var other = new DockerLogRecords(Map.of(), false);

@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 
 /**
  * Applies the account's default log driver mode, as set when the task is sent to its agent, to containers whose
- * definition has none. Without that setting, container engines use their default, blocking mode, which loses no line.
+ * definition has none. Without that setting, the driver's own default applies.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
