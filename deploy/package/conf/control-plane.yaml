@@ -122,7 +122,8 @@ data-dir: /var/lib/gantry/control-plane
 #audit-retention: 90d
 
 # How much the compressed events of CloudWatch Logs may take, and an S3-compatible bucket to keep
-# them in instead of the nodes' disks. The same on all nodes.
+# them in instead of the nodes' disks. The same on all nodes. The default quota is a tenth of the
+# disk, from 10g to 100g.
 #log-quota: 10g
 
 # How much images, S3 objects and volume snapshots may take. No limit with object-store.

@@ -138,7 +138,7 @@ public record ControlPlaneConfig(
      *
      * @param eventRetention how long events are kept, from 10 min to 90 days
      * @param eventSpace how many bytes they may take on the disk
-     * @param auditRetention how long calls that changed something are kept, from 1 day on
+     * @param auditRetention how long audit records are kept, from 1 day on
      */
     public record Records(Duration eventRetention, long eventSpace, Duration auditRetention) {
         public static final Records DEFAULT = new Records(Duration.ofDays(7), 1L << 30, Duration.ofDays(90));
@@ -247,7 +247,7 @@ public record ControlPlaneConfig(
                 functions(settings),
                 Throttling.of(settings.list("THROTTLING", text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
                 Records.from(settings),
-                StorageConfig.from(settings),
+                StorageConfig.from(settings, data),
                 LimitsConfig.from(settings),
                 PrometheusConfig.from(settings, account),
                 MachinesConfig.from(settings),

@@ -1,10 +1,12 @@
 package io.gantry.control.config;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.disk.DiskSize;
 import io.gantry.control.admin.backup.BackupConfig;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.blob.S3BlobStore;
 import io.gantry.control.aws.content.ContentLimits;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +20,19 @@ public record StorageConfig(
     public static final StorageConfig DEFAULT = new StorageConfig(
             null, NodeContext.Storage.DEFAULT_LOG_QUOTA_BYTES, ContentLimits.DEFAULT_QUOTA_BYTES, BackupConfig.DEFAULT);
 
-    static StorageConfig from(Settings settings) {
-        long quota = settings.size("LOG_QUOTA", DEFAULT.logQuotaBytes);
+    private static final int DISK_BYTES_PER_LOG_BYTE = 10;
+
+    /** The state has a row for each segment of events, and those must fit the heap. */
+    private static final long MAX_DEFAULT_LOG_QUOTA_BYTES = 100L << 30;
+
+    /** A tenth of the disk, in whole GiB, so that nodes with similar disks agree. */
+    static long defaultLogQuotaBytes(long diskBytes) {
+        long share = ((diskBytes / DISK_BYTES_PER_LOG_BYTE) >> 30) << 30;
+        return Math.clamp(share, DEFAULT.logQuotaBytes, MAX_DEFAULT_LOG_QUOTA_BYTES);
+    }
+
+    static StorageConfig from(Settings settings, Path dataDirectory) {
+        long quota = settings.size("LOG_QUOTA", defaultLogQuotaBytes(DiskSize.bytes(dataDirectory)));
         List<S3BlobStore.Location> locations = settings.list("OBJECT_STORE", S3BlobStore.Location::parse);
         String region = settings.text("OBJECT_STORE_REGION", "us-east-1");
         String accessKey = settings.text("OBJECT_STORE_ACCESS_KEY", "");
