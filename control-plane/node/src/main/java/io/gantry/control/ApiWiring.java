@@ -12,6 +12,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.aws.audit.AuditArchiver;
 import io.gantry.control.aws.audit.AuditLog;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.blob.ContentSweeper;
@@ -38,6 +39,7 @@ import io.gantry.control.services.ecs.stream.SessionRecorder;
 import io.gantry.control.services.ecs.stream.Streams;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,9 +104,14 @@ final class ApiWiring {
                 new SessionRecorder(node.context.calls(), node.clock, config.dataDirectory()));
         modules = new ArrayList<>(node.logic.modules());
         modules.add(new SessionApi(node.logic.ecs().context(), channels));
+        Path auditDirectory = config.dataDirectory().resolve("audit");
+        var archiver =
+                new AuditArchiver(node.context, auditDirectory, config.records().auditRetention());
+        modules.add(archiver);
+        node.closer.on(archiver).start();
         catalog = new ApiCatalog(modules);
         audit = node.closer.on(new AuditLog(
-                config.dataDirectory().resolve("audit"),
+                auditDirectory,
                 config.records().auditRetention(),
                 caller -> Callers.realm(raft.state(), caller),
                 node.clock,
@@ -167,7 +174,7 @@ final class ApiWiring {
         Map<String, OperatorCall> operatorCalls = operatorWiring.calls(audience);
         operatorCalls.put("console-link", console.browsers().linkCall());
         Map<String, OperatorDownload> downloads = operatorWiring.downloads();
-        downloads.put("audit", audit.download());
+        downloads.put("audit", audit.download(node.context));
         return new OperatorApi(
                 Callers.ofHome(authentication, raft),
                 operatorCalls,

@@ -9,6 +9,7 @@ import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.OperationAuthorization;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.PrincipalSource;
+import io.gantry.control.aws.core.AuditSegments;
 import io.gantry.control.aws.core.BackupState;
 import io.gantry.control.aws.core.ConsoleGrant;
 import io.gantry.control.aws.core.Content;
@@ -147,6 +148,7 @@ public final class Modules implements Schema.Source {
         ResticState.declare(schema);
         ContentState.declare(schema);
         BackupState.declare(schema);
+        AuditSegments.declare(schema);
         SsmState.declare(schema);
         S3State.declare(schema);
         SecretsState.declare(schema);
@@ -290,6 +292,7 @@ public final class Modules implements Schema.Source {
     public static Stream<String> blobs(List<ServiceModule> modules, State root) {
         return Stream.of(
                         LogMaintenance.blobs(root),
+                        AuditSegments.blobs(root),
                         root.get(MetricSegments.SEGMENTS).values().map(MetricSegment::blob),
                         root.everywhere()
                                 .flatMap(region -> modules.stream().flatMap(module -> module.contents(region)))

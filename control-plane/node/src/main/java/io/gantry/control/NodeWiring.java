@@ -11,6 +11,7 @@ import io.gantry.control.admin.NodeGauges;
 import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.core.AuditSegments;
 import io.gantry.control.aws.metric.Prometheus;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.config.JoinSettings;
@@ -100,7 +101,11 @@ final class NodeWiring {
                 metrics.metered(raft, clock),
                 raft::state,
                 config.limits().stateBudgetBytes(),
-                Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
+                Set.of(
+                        LogsState.STREAMS.name(),
+                        LogsState.SEGMENTS.name(),
+                        "logs.usage",
+                        AuditSegments.SEGMENTS.name()));
         closer.on(commands.startMeasuring());
         outbound = closer.on(new OutboundClient(
                 config.limits().outbound(), this::ports, () -> raft.state().accounts()));

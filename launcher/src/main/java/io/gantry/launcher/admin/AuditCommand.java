@@ -1,13 +1,14 @@
 package io.gantry.launcher.admin;
 
+import io.gantry.common.io.MergedRecords;
 import io.gantry.launcher.client.ApiClient;
-import io.gantry.launcher.client.MergedRecords;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.TerminalText;
 import io.gantry.launcher.text.Times;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
         name = "audit",
         description = {
             "Print the audit log of API calls.",
-            "Merges the write calls of all nodes, including rejected ones, in time order. Each node stores the calls that it served, in CloudTrail's format."
+            "Merges the writes and the reads of secrets that all nodes served, including rejected calls, in time order. The records of a lost node come from the object store."
         })
 public final class AuditCommand implements Callable<Integer> {
     private static final int LONGEST_PARAMETERS = 120;
@@ -64,7 +65,14 @@ public final class AuditCommand implements Callable<Integer> {
             for (JsonNode node : members.path("nodes")) {
                 open(plane, members, node, request, sources);
             }
-            new MergedRecords(sources).forEach(this::print);
+            add(
+                    plane.api().tryStream("audit", request.put("stored", true)),
+                    sources,
+                    "The object store cannot be read: the records of lost nodes are missing here.");
+            new MergedRecords(sources.stream()
+                            .<MergedRecords.Source>map(source -> source::readLine)
+                            .toList())
+                    .forEach(this::print);
         } finally {
             for (BufferedReader each : sources) {
                 each.close();
@@ -78,11 +86,16 @@ public final class AuditCommand implements Callable<Integer> {
         String address = node.path("address").asString("");
         var api = new ApiClient(
                 plane.http(), List.of(plane.member(members, address)), plane.credentials(), plane.region());
-        var content = node.path("up").asBoolean() ? api.tryStream("audit", request) : null;
+        add(
+                node.path("up").asBoolean() ? api.tryStream("audit", request) : null,
+                sources,
+                "%s (%s) does not answer: only the records that it had copied to the object store are shown."
+                        .formatted(node.path("id").asString(""), address));
+    }
+
+    private static void add(@Nullable InputStream content, List<BufferedReader> sources, String warning) {
         if (content == null) {
-            System.err.printf(
-                    "%s (%s) does not answer: its records are missing here.%n",
-                    node.path("id").asString(""), address);
+            System.err.println(warning);
         } else {
             sources.add(new BufferedReader(new InputStreamReader(content, StandardCharsets.UTF_8)));
         }

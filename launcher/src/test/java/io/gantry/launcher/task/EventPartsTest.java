@@ -2,10 +2,10 @@ package io.gantry.launcher.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.io.MergedRecords;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.EventFeed;
-import io.gantry.launcher.client.MergedRecords;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -51,12 +51,16 @@ final class EventPartsTest {
     }
 
     @Test
-    void recordsOfSeveralNodesAreInOrderOfTime() throws IOException {
+    void recordsOfSeveralNodesAreInOrderOfTimeAndAppearOnce() throws IOException {
         String first = "{\"eventTime\":\"2026-01-31T12:00:00Z\"}";
         String second = "{\"eventTime\":\"2026-01-31T12:00:05Z\"}";
         String third = "{\"eventTime\":\"2026-01-31T12:00:09Z\"}";
         var lines = new ArrayList<String>();
-        new MergedRecords(List.of(text(first + '\n' + third), text(""), text(second))).forEach(lines::add);
+        new MergedRecords(List.of(
+                        text(first + '\n' + third)::readLine,
+                        text("")::readLine,
+                        text(second + '\n' + third)::readLine))
+                .forEach(lines::add);
         assertThat(lines).containsExactly(first, second, third);
     }
 }

@@ -46,7 +46,7 @@ final class AuditCheck {
                                         .asString())
                                 .toList())
                         .isEqualTo(
-                                trial.example.write && !trial.example.report
+                                (trial.example.write && !trial.example.report) || trial.example.readsSecret
                                         ? List.of(trial.example.operation)
                                         : List.of()));
         trial.verify("audit.secret", () -> {

@@ -18,6 +18,7 @@ public final class Example {
     List<Supplier<String>> arns;
     boolean needsPermission = true;
     boolean report;
+    boolean readsSecret;
     ResourceContract<?> owner;
     ResourceContract<?> target;
     ResourceContract<?> creates;
@@ -149,6 +150,12 @@ public final class Example {
     /** States that the call is a report of an agent, whose success the audit log leaves to events. */
     public Example report() {
         report = true;
+        return this;
+    }
+
+    /** A read that is audited, without its response. */
+    public Example readsSecret() {
+        readsSecret = true;
         return this;
     }
 }

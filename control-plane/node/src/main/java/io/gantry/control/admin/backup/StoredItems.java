@@ -1,5 +1,6 @@
 package io.gantry.control.admin.backup;
 
+import io.gantry.control.aws.core.AuditSegments;
 import io.gantry.control.aws.core.BackupState;
 import io.gantry.control.aws.core.StoredItem;
 import io.gantry.control.aws.restic.core.ResticState;
@@ -54,6 +55,7 @@ public final class StoredItems {
                         LambdaState.items(region),
                         DynamoDbState.items(region),
                         MetricSegments.items(region),
+                        AuditSegments.items(region),
                         ArchiveState.items(region),
                         BackupState.items(region))
                 .flatMap(Function.identity());

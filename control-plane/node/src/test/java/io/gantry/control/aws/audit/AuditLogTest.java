@@ -44,10 +44,11 @@ class AuditLogTest {
     @TempDir
     private Path directory;
 
+    private final TestNode node = new TestNode();
     private final VirtualTime time = new VirtualTime();
 
     private AuditLog open(Clock clock) {
-        return new AuditLog(directory, Duration.ofDays(3), _ -> REALM, clock, new TestNode().catalog);
+        return new AuditLog(directory, Duration.ofDays(3), _ -> REALM, clock, node.catalog);
     }
 
     private static Dispatcher.Answered call(String operation, SdkPojo input, Dispatcher.@Nullable Problem failure) {
@@ -74,7 +75,7 @@ class AuditLogTest {
     private List<String> read(String since) throws IOException {
         var out = new ByteArrayOutputStream();
         JsonNode request = JsonMapper.shared().createObjectNode().put("since", since);
-        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), time)
+        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), new StoredRecords(node.context), time)
                 .open(request)
                 .writeTo(out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
@@ -107,7 +108,7 @@ class AuditLogTest {
             Stream.of("RunTask", "StartTask", "StopTask").forEach(name -> log.answered(call(name, run("s"), null)));
         }
         var out = new ByteArrayOutputStream();
-        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), time)
+        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), new StoredRecords(node.context), time)
                 .open(JsonMapper.shared().createObjectNode().put("last", 2))
                 .writeTo(out);
         assertThat(out.toString(StandardCharsets.UTF_8).lines())

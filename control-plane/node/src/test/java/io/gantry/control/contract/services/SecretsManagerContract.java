@@ -64,7 +64,7 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
             putPolicy(client());
             c.getResourcePolicy(r -> r.secretId(secret.name()));
         });
-        read(c -> c.getSecretValue(r -> r.secretId(secret.arn())));
+        read(c -> c.getSecretValue(r -> r.secretId(secret.arn()))).readsSecret();
         read(c -> {
             putValue(client());
             c.listSecretVersionIds(r -> r.secretId(secret.name()));
@@ -72,6 +72,7 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
         Filter app = Filter.builder().key("name").values("app").build();
         read(SecretsManagerClient::listSecrets).lists(secret).otherFilter("Filters", List.of(app));
         read(c -> c.batchGetSecretValue(r -> r.filters(app)))
+                .readsSecret()
                 .lists(secret)
                 .needs("secretsmanager:ListSecrets", () -> "*")
                 .otherFilter("Filters", List.of(app.toBuilder().values("other").build()));

@@ -45,14 +45,18 @@ final class SsmContract extends ServiceContract<SsmClient> {
             c.unlabelParameterVersion(
                     r -> r.name(parameter.name()).parameterVersion(1L).labels("live"));
         });
-        read(c -> c.getParameter(r -> r.name(parameter.name()).withDecryption(true)));
+        read(c -> c.getParameter(r -> r.name(parameter.name()).withDecryption(true)))
+                .readsSecret();
         read(c -> c.getParameters(r -> r.names(parameter.arn()).withDecryption(true)))
+                .readsSecret()
                 .succeedsIfMissing();
         read(c -> {
-            put(parameter.name());
-            c.getParameterHistory(r -> r.name(parameter.name()).withDecryption(true));
-        });
+                    put(parameter.name());
+                    c.getParameterHistory(r -> r.name(parameter.name()).withDecryption(true));
+                })
+                .readsSecret();
         read(c -> c.getParametersByPath(r -> r.path("/app").withDecryption(true)))
+                .readsSecret()
                 .lists(parameter)
                 .on(arn("parameter/app"))
                 .otherFilter("Path", "/other");

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class Operation<Q extends SdkPojo> {
 
     /** What an operation is to IAM and the audit log. */
     public enum Level {
-        /** Allowed by {@code ReadOnlyAccess}, and not audited. */
+        /** Allowed by {@code ReadOnlyAccess}, and not audited unless it {@link #readsSecretIf reads a secret}. */
         READ,
         /** A read that AWS leaves out of {@code ReadOnlyAccess}, such as that of a secret. */
         RESTRICTED_READ,
@@ -58,6 +59,7 @@ public final class Operation<Q extends SdkPojo> {
     private @Nullable Function<String, RuntimeException> delegationError;
     private String action;
     private Level level;
+    private Predicate<Q> readsSecret = _ -> false;
     private @Nullable String clientToken;
     private boolean hashed = true;
     private boolean authorizedByHandler;
@@ -92,6 +94,17 @@ public final class Operation<Q extends SdkPojo> {
 
     public Level level() {
         return level;
+    }
+
+    /** Audits the requests of a read that ask for a secret. Their records have no response. */
+    public Operation<Q> readsSecretIf(Predicate<Q> condition) {
+        readsSecret = condition;
+        return this;
+    }
+
+    /** False for a request that could not be decoded. */
+    public boolean readsSecret(@Nullable SdkPojo request) {
+        return request != null && type.isInstance(request) && readsSecret.test(type.cast(request));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.gantry.control.aws.audit;
 
 import io.gantry.common.config.Amount;
+import io.gantry.common.io.MergedRecords;
 import io.gantry.common.time.Clock;
 import io.gantry.control.aws.audit.migration.KeySecrets;
 import io.gantry.control.aws.core.Content;
@@ -9,10 +10,8 @@ import io.gantry.control.operator.OperatorRefused;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -22,20 +21,23 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Sends the records of this node, oldest first, one a line; with {@code last}, only that many. */
+/**
+ * Sends the records of this node, oldest first, one a line; with {@code stored}, those of all nodes that the object
+ * store has; with {@code last}, only that many.
+ */
 final class AuditDownload implements OperatorDownload {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int MAX_LAST = 1_000;
     private static final String USUAL = "1h";
 
     private final AuditFiles files;
+    private final StoredRecords stored;
     private final Clock clock;
 
-    AuditDownload(AuditFiles files, Clock clock) {
+    AuditDownload(AuditFiles files, StoredRecords stored, Clock clock) {
+        this.stored = stored;
         this.files = files;
         this.clock = clock;
     }
@@ -54,7 +56,8 @@ final class AuditDownload implements OperatorDownload {
             throw OperatorRefused.invalid("last must be at most " + MAX_LAST + '.');
         }
         // Records tell the second.
-        return out -> send(since.truncatedTo(ChronoUnit.SECONDS), name, last, out);
+        return out ->
+                send(request.path("stored").asBoolean(false), since.truncatedTo(ChronoUnit.SECONDS), name, last, out);
     }
 
     private Instant since(String text) {
@@ -67,25 +70,24 @@ final class AuditDownload implements OperatorDownload {
         }
     }
 
-    private void send(Instant since, String name, int last, OutputStream out) throws IOException {
+    private void send(boolean ofAllNodes, Instant since, String name, int last, OutputStream out) throws IOException {
         var latest = new ArrayDeque<String>();
         var pieces = new BufferedOutputStream(out, PIECE_BYTES);
-        for (Path file : files.from(LocalDate.ofInstant(since, ZoneOffset.UTC))) {
-            try (BufferedReader lines = lines(file)) {
-                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (isWanted(line, since, name)) {
-                        latest.add(line);
-                    }
-                    if (latest.size() > last) {
-                        String oldest = latest.remove();
-                        if (last == 0) {
-                            write(oldest, pieces);
-                        }
-                    }
-                }
-            } catch (NoSuchFileException removed) {
-                // It has become too old just now.
+        MergedRecords.Sink sink = line -> {
+            if (isWanted(line, since, name)) {
+                latest.add(line);
             }
+            if (latest.size() > last) {
+                String oldest = latest.remove();
+                if (last == 0) {
+                    write(oldest, pieces);
+                }
+            }
+        };
+        if (ofAllNodes) {
+            stored.forEach(since, sink);
+        } else {
+            readFiles(since, sink);
         }
         for (String line : latest) {
             write(line, pieces);
@@ -93,27 +95,29 @@ final class AuditDownload implements OperatorDownload {
         pieces.flush();
     }
 
+    private void readFiles(Instant since, MergedRecords.Sink sink) throws IOException {
+        for (Path file : files.from(LocalDate.ofInstant(since, ZoneOffset.UTC))) {
+            try (BufferedReader lines = AuditFiles.lines(file)) {
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    sink.accept(line);
+                }
+            } catch (NoSuchFileException removed) {
+                // It has become too old just now.
+            }
+        }
+    }
+
     private static void write(String line, OutputStream out) throws IOException {
         out.write(KeySecrets.hide(line).getBytes(StandardCharsets.UTF_8));
         out.write('\n');
     }
 
-    /** Bytes that are no text, as after a crash, spoil their own line only. */
-    private static BufferedReader lines(Path file) throws IOException {
-        return new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
-    }
-
-    /** A line that is half written, now or for ever, is none. */
     private static boolean isWanted(String line, Instant since, String name) {
-        try {
-            JsonNode call = JsonMapper.shared().readTree(line);
-            String time = call.path("eventTime").asString("");
-            return !time.isEmpty()
-                    && !Instant.parse(time).isBefore(since)
-                    && (name.isEmpty()
-                            || name.equalsIgnoreCase(call.path("eventName").asString()));
-        } catch (JacksonException | DateTimeException torn) {
-            return false;
-        }
+        AuditLine call = AuditLine.parse(line);
+        return call != null
+                && !call.time().isBefore(since)
+                && (name.isEmpty()
+                        || name.equalsIgnoreCase(call.name())
+                        || call.name().equals(StoredRecords.MISSING));
     }
 }

@@ -1,9 +1,12 @@
 package io.gantry.control.aws.audit;
 
 import io.gantry.common.disk.PrivateDirectory;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,7 +40,7 @@ final class AuditFiles {
         if (out == null || !today.equals(day)) {
             close();
             PrivateDirectory.ensure(directory);
-            removeOld(today);
+            removeOld(firstKeptDay(now));
             out = open(directory.resolve(today + SUFFIX));
             day = today;
         }
@@ -61,8 +64,11 @@ final class AuditFiles {
         return channel;
     }
 
-    private void removeOld(LocalDate today) throws IOException {
-        LocalDate oldest = today.minusDays(retention.toDays());
+    LocalDate firstKeptDay(Instant now) {
+        return LocalDate.ofInstant(now, ZoneOffset.UTC).minusDays(retention.toDays());
+    }
+
+    private void removeOld(LocalDate oldest) throws IOException {
         for (Path file : from(LocalDate.MIN)) {
             LocalDate written = date(file);
             if (written != null && written.isBefore(oldest)) {
@@ -86,7 +92,22 @@ final class AuditFiles {
         }
     }
 
-    private static @Nullable LocalDate date(Path file) {
+    /** Bytes that are not text, as after a crash, damage only their own line. */
+    static BufferedReader lines(Path file) throws IOException {
+        return new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    }
+
+    /** Null if the file has no whole record. */
+    static @Nullable String firstRecord(Path file) throws IOException {
+        try (BufferedReader lines = lines(file)) {
+            return lines.lines()
+                    .filter(line -> AuditLine.parse(line) != null)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    static @Nullable LocalDate date(Path file) {
         String name = Objects.toString(file.getFileName(), "");
         if (!name.endsWith(SUFFIX)) {
             return null;

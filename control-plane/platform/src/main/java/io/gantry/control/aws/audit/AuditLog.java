@@ -5,6 +5,7 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.SecretMask;
 import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.Operation;
@@ -85,8 +86,8 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Sends what was written. */
-    public OperatorDownload download() {
-        return new AuditDownload(files, clock);
+    public OperatorDownload download(NodeContext node) {
+        return new AuditDownload(files, new StoredRecords(node), clock);
     }
 
     /** A call of AWS's APIs. Those whose sender nobody knows leave no record, as with CloudTrail. */
@@ -102,7 +103,8 @@ public final class AuditLog implements AutoCloseable {
         }
         HttpRequest request = call.request();
         SdkPojo input = call.input();
-        SdkPojo output = call.output();
+        boolean readOnly = readsSecret(call);
+        SdkPojo output = readOnly ? null : call.output();
         SecretMask mask = SecretMask.current();
         writer.write(new Audited(
                 clock.nowMillis(),
@@ -115,7 +117,8 @@ public final class AuditLog implements AutoCloseable {
                 call.id(),
                 retained(request, input, mask),
                 retained(request, output, mask),
-                failure == null ? null : new Problem(failure.code(), message(failure, input, mask))));
+                failure == null ? null : new Problem(failure.code(), message(failure, input, mask)),
+                readOnly));
     }
 
     /** The message of an error, without the secrets that it quotes. */
@@ -140,8 +143,14 @@ public final class AuditLog implements AutoCloseable {
                 || switch (declared.level()) {
                     case WRITE -> true;
                     case REPORT -> call.failure() != null;
-                    case READ, RESTRICTED_READ, DATA_WRITE -> false;
+                    case READ, RESTRICTED_READ -> declared.readsSecret(call.input());
+                    case DATA_WRITE -> false;
                 };
+    }
+
+    private boolean readsSecret(Dispatcher.Answered call) {
+        Operation<?> declared = catalog.find(call.service(), call.operation());
+        return declared != null && declared.readsSecret(call.input());
     }
 
     /** A call of an operator. */
@@ -161,7 +170,8 @@ public final class AuditLog implements AutoCloseable {
                 null,
                 retained(request, () -> json(request.body())),
                 () -> failed ? null : json(reply.body()),
-                failed ? problem(reply) : null));
+                failed ? problem(reply) : null,
+                false));
     }
 
     /** A decoded request can be many times its size, so a larger one waits as text or not at all. */

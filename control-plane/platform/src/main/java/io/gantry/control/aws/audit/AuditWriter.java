@@ -27,7 +27,7 @@ final class AuditWriter implements AutoCloseable {
 
     /** Wakes the writer; no call is without a name. */
     private static final Audited NOTHING =
-            new Audited(0, "", "", "", Identity.ANONYMOUS, "", null, null, () -> null, () -> null, null);
+            new Audited(0, "", "", "", Identity.ANONYMOUS, "", null, null, () -> null, () -> null, null, false);
 
     private final AuditFiles files;
     private final Function<Identity, @Nullable InstallationIdentity> realms;

@@ -25,7 +25,8 @@ record Audited(
         @Nullable String requestId,
         Supplier<@Nullable JsonNode> request,
         Supplier<@Nullable JsonNode> response,
-        @Nullable Problem problem) {
+        @Nullable Problem problem,
+        boolean readOnly) {
 
     /** Why it failed. */
     record Problem(String code, @Nullable String message) {}

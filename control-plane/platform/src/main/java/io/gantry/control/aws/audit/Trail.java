@@ -46,7 +46,7 @@ final class Trail {
         line.set("responseElements", call.response().get());
         line.put("requestID", call.requestId());
         line.put("eventID", id.toString());
-        line.put("readOnly", false);
+        line.put("readOnly", call.readOnly());
         line.put("eventType", call.type());
         line.put("managementEvent", true);
         line.put("recipientAccountId", account);

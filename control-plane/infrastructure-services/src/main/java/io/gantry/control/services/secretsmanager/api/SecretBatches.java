@@ -28,7 +28,9 @@ public final class SecretBatches {
     private SecretBatches() {}
 
     public static void declare(ServiceApi service) {
-        service.read(BatchGetSecretValueRequest.class, SecretBatches::get).level(Operation.Level.RESTRICTED_READ);
+        service.read(BatchGetSecretValueRequest.class, SecretBatches::get)
+                .level(Operation.Level.RESTRICTED_READ)
+                .readsSecretIf(_ -> true);
     }
 
     private static SdkPojo get(RequestContext context, BatchGetSecretValueRequest request) {

@@ -45,7 +45,9 @@ public record SecretReads(SecretValues values) {
     private static final Paging PAGING = new Paging(100, new ErrorType("InvalidNextTokenException"));
 
     public void declare(ServiceApi service) {
-        onSecret(service.read(GetSecretValueRequest.class, this::get)).level(Operation.Level.RESTRICTED_READ);
+        onSecret(service.read(GetSecretValueRequest.class, this::get))
+                .level(Operation.Level.RESTRICTED_READ)
+                .readsSecretIf(_ -> true);
         onSecret(service.read(DescribeSecretRequest.class, SecretReads::describe));
         onSecret(service.read(ListSecretVersionIdsRequest.class, SecretReads::versions));
         onSecret(service.read(GetResourcePolicyRequest.class, SecretReads::policy))

@@ -59,18 +59,27 @@ public final class ParameterReads {
         this.keys = keys;
         this.context = context;
         this.scope = context.scope();
-        this.decrypt = !RequestMembers.isEmpty(RequestMembers.valueOf(request, "WithDecryption"));
+        this.decrypt = decrypts(request);
+    }
+
+    private static boolean decrypts(SdkPojo request) {
+        return !RequestMembers.isEmpty(RequestMembers.valueOf(request, "WithDecryption"));
     }
 
     public static void declare(ServiceApi service, CustomerKeys keys) {
-        service.read(GetParameterRequest.class, with(keys, ParameterReads::get)).on(PARAMETER);
+        service.read(GetParameterRequest.class, with(keys, ParameterReads::get))
+                .readsSecretIf(ParameterReads::decrypts)
+                .on(PARAMETER);
         service.read(GetParametersRequest.class, with(keys, ParameterReads::getAll))
+                .readsSecretIf(ParameterReads::decrypts)
                 .on(PARAMETER);
         // As in AWS, the permission on a path covers every parameter below it.
         service.read(GetParametersByPathRequest.class, with(keys, ParameterReads::byPath))
+                .readsSecretIf(ParameterReads::decrypts)
                 .on(PARAMETER, "Path")
                 .condition("ssm:Recursive", request -> Boolean.TRUE.equals(request.recursive()));
         service.read(GetParameterHistoryRequest.class, with(keys, ParameterReads::history))
+                .readsSecretIf(ParameterReads::decrypts)
                 .on(PARAMETER);
         service.read(DescribeParametersRequest.class, with(keys, ParameterReads::describe));
     }
