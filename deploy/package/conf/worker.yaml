@@ -138,8 +138,8 @@ credentials-file: /etc/gantry/credentials
 # It counts as mounted while it has a file named .gantry-efs, which you create once.
 #efs-dir: /mnt/efs
 
-# Where EBS volumes are kept; default: volumes in data-dir. On XFS or Btrfs a snapshot blocks a
-# volume's writes only for a moment; elsewhere while its data is copied, and fails at the limit.
+# Where EBS volumes are kept; default: volumes in data-dir. Unless that is on XFS or Btrfs, a snapshot
+# needs space for a copy of the volume's data. A snapshot that blocks writes for the limit fails.
 #volume-dir: /var/lib/gantry/worker/volumes
 #volume-freeze-limit: 30s
 

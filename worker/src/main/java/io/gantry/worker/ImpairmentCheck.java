@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,9 @@ record ImpairmentCheck(
         return "its container engine does not answer";
     }
 
-    /** The disk that is closest to a warning; null if none can be measured. Blocks. */
-    @Nullable DiskSpace fullest() {
-        return directories.stream()
+    /** The disk that is closest to a warning, also of other directories; null if none can be measured. Blocks. */
+    @Nullable DiskSpace fullest(List<Path> others) {
+        return Stream.concat(directories.stream(), others.stream())
                 .map(space)
                 .filter(Objects::nonNull)
                 .min(Comparator.comparingDouble(

@@ -45,6 +45,7 @@ public final class WorkerLogic {
     private final Timers loop;
     private final Collaborators collaborators;
     private List<Path> directories = List.of();
+    private List<Path> measuredOnly = List.of();
 
     /**
      * The injected dependencies of a worker.
@@ -93,7 +94,7 @@ public final class WorkerLogic {
     private void probe(Consumer<@Nullable String> answer) {
         var check = new ImpairmentCheck(collaborators.runtime()::healthy, directories, DiskSpace::of);
         collaborators.blocking().execute(() -> {
-            DiskSpace fullest = check.fullest();
+            DiskSpace fullest = check.fullest(measuredOnly);
             if (fullest != null) {
                 loop.run(() -> session.diskMeasured(fullest.bytes(), fullest.freeBytes()));
             }
@@ -102,8 +103,12 @@ public final class WorkerLogic {
         });
     }
 
-    /** The worker is impaired while the disk of one of these is full; set before it begins. */
-    void watchDisks(List<Path> watched) {
+    /**
+     * Set before it begins. The worker is impaired while the disk of a watched directory is full. A full disk of the
+     * volumes only raises an alert, because tasks without a volume still run.
+     */
+    void watchDisks(List<Path> watched, Path volumes) {
+        measuredOnly = List.of(volumes);
         directories = List.copyOf(watched);
     }
 

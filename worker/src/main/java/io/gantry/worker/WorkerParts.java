@@ -310,7 +310,7 @@ final class WorkerParts implements AutoCloseable {
                 containers.streams(),
                 task -> tasks.state().tasks().get(task));
         streams = carrier;
-        tasks.watchDisks(watchedDirectories);
+        tasks.watchDisks(watchedDirectories, config.volumes().directory());
         tasks.sendNodesTo(new NodeUpdates(nodes, config.caFile()));
         tasks.sendImagesTo(containers::keepImages);
         tasks.streamTo(carrier::begin);

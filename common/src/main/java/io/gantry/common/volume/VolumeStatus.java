@@ -23,11 +23,23 @@ public record VolumeStatus(
         @Nullable Local local) {
 
     /**
-     * What identifies a volume that the control plane does not know.
+     * What is known of a volume on the worker's disk. The first two members identify one that the control plane does
+     * not know.
      *
      * @param family that of the task for which it is mounted
+     * @param changes null from a worker of release 0.4.0
      */
-    public record Local(boolean encrypted, @Nullable String family) {}
+    public record Local(
+            boolean encrypted,
+            @Nullable String family,
+            @Nullable Changes changes) {}
+
+    /**
+     * Whether a volume needs a snapshot.
+     *
+     * @param noneSince the id of the job whose snapshot has all of its writes; null if it may have changed
+     */
+    public record Changes(@Nullable String noneSince) {}
 
     public VolumeStatus(
             VolumeKey key,

@@ -138,7 +138,7 @@ final class SimulatedVolumes {
             LocalTask task = holder == null ? null : worker.state().open().get(holder);
             return new VolumeStatus(key, VolumeStatus.State.AVAILABLE, stored.sizeBytes(), holder, null)
                     .with(new VolumeStatus.Local(
-                            false, task == null ? null : task.spec().family()));
+                            false, task == null ? null : task.spec().family(), new VolumeStatus.Changes(null)));
         }
 
         private VolumeStatus reconcile(DesiredVolume volume) {

@@ -22,6 +22,14 @@ public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes
     private static final int FILES_AVAILABLE = 7;
     private static final int STRUCT_WORDS = 32;
 
+    private static final long MAX_RESERVE_BYTES = 2L << 30;
+    private static final int RESERVE_PERCENT = 10;
+
+    /** With less free space than this, the worker stops the tasks that fill the disk. */
+    public long reserveBytes() {
+        return Math.min(MAX_RESERVE_BYTES, bytes / 100 * RESERVE_PERCENT);
+    }
+
     /** That of the file system with a directory; null if this process cannot see it. */
     public static @Nullable DiskSpace of(Path directory) {
         File file = directory.toFile();

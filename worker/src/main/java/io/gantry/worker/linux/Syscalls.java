@@ -32,7 +32,9 @@ public final class Syscalls {
     private static final int O_CLOEXEC = 0x8_0000;
     private static final int O_PATH = 0x20_0000;
     private static final int O_WRONLY = 1;
+    private static final int O_NONBLOCK = 0x800;
     private static final int ENXIO = 6;
+    private static final int EAGAIN = 11;
     private static final int SEEK_DATA = 3;
     private static final int SEEK_HOLE = 4;
     private static final int FALLOC_FL_KEEP_SIZE = 1;
@@ -44,6 +46,7 @@ public final class Syscalls {
 
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle OPEN = function("open", ADDRESS, JAVA_INT);
+    private static final MethodHandle READ = function("read", JAVA_INT, ADDRESS, JAVA_LONG);
     private static final MethodHandle MKDIR = function("mkdir", ADDRESS, JAVA_INT);
     private static final MethodHandle MOUNT = function("mount", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle UMOUNT = function("umount2", ADDRESS, JAVA_INT);
@@ -85,6 +88,23 @@ public final class Syscalls {
     /** A descriptor that only names the file; of the link itself, if the last name is one. */
     public static int openWithoutFollowing(String path) throws ErrnoException {
         return call(OPEN, path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+    }
+
+    /** Opens a file for {@link #readAvailable}. */
+    public static int openNonBlocking(Path file) throws ErrnoException {
+        return call(OPEN, file.toString(), O_NONBLOCK | O_CLOEXEC);
+    }
+
+    /** Returns the number of bytes that it has read; 0 if a blocking read would wait. */
+    public static int readAvailable(int descriptor, MemorySegment buffer) throws ErrnoException {
+        try {
+            return call(READ, descriptor, buffer, buffer.byteSize());
+        } catch (ErrnoException failure) {
+            if (failure.errno != EAGAIN) {
+                throw failure;
+            }
+            return 0;
+        }
     }
 
     public static void createDirectoryIfAbsent(String path, int mode) throws ErrnoException {

@@ -13,23 +13,17 @@ import java.util.List;
 record DiskPressure(long freeBytes, long reserveBytes, boolean full) {
     static final DiskPressure NONE = of(List.of());
 
-    private static final long MAX_RESERVE_BYTES = 2L << 30;
-    private static final int RESERVE_PERCENT = 10;
     private static final int FULL_DIVISOR = 4;
 
     static DiskPressure of(List<DiskSpace> disks) {
         return new DiskPressure(
                 disks.stream().mapToLong(DiskSpace::freeBytes).sum(),
                 disks.stream()
-                        .filter(disk -> disk.freeBytes() < reserve(disk))
-                        .mapToLong(DiskPressure::reserve)
+                        .filter(disk -> disk.freeBytes() < disk.reserveBytes())
+                        .mapToLong(DiskSpace::reserveBytes)
                         .min()
                         .orElse(Long.MAX_VALUE),
-                disks.stream().anyMatch(disk -> disk.freeBytes() < reserve(disk) / FULL_DIVISOR));
-    }
-
-    private static long reserve(DiskSpace disk) {
-        return Math.min(MAX_RESERVE_BYTES, disk.bytes() / 100 * RESERVE_PERCENT);
+                disks.stream().anyMatch(disk -> disk.freeBytes() < disk.reserveBytes() / FULL_DIVISOR));
     }
 
     /**

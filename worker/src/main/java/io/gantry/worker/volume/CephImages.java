@@ -94,10 +94,8 @@ record CephImages(Ceph ceph) {
     /** Takes an RBD snapshot for a job, unless it has one. A mounted file system is frozen meanwhile. */
     void snapshot(String name, String job, Path point, Duration freezeLimit) throws IOException, InterruptedException {
         if (!snapshots(name).contains(job)) {
-            LoopMounts.whileFrozen(
-                    point,
-                    freezeLimit,
-                    ceph.command("rbd", "snap", "create", snapshotSpec(name, job))
+            new Freeze(point, freezeLimit)
+                    .run(ceph.command("rbd", "snap", "create", snapshotSpec(name, job))
                             .command());
         }
     }

@@ -104,6 +104,8 @@ final class Jobs {
     private void run(VolumeJob job) throws IOException, InterruptedException {
         if (job.kind() == VolumeJob.Kind.SNAPSHOT_VOLUME) {
             VolumeKey volume = require(job.volume(), "volume");
+            // This fails without restic, before the volume is copied in vain.
+            Programs.command("restic");
             store.locked(volume, () -> store.copies().make(volume, job.id(), job.passphrase()));
             store.copies().export(volume, job.id());
         }

@@ -7,53 +7,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** File systems in image files: formats, mounts, resizes and copies them. */
+/** File systems in image files: formats, mounts and resizes them. */
 final class LoopMounts {
     private static final Set<String> TYPES = Set.of("ext3", "ext4", "xfs");
-
-    /** The statuses of {@link #COPY}. */
-    private static final int NO_SPACE = 90;
-
-    private static final int TIMED_OUT = 137;
-
-    /**
-     * Arguments: mount point, image, copy, seconds, whether there is space for a full copy. It runs in a session of its
-     * own, so it thaws also if the worker is killed.
-     */
-    private static final String COPY = """
-            trap '' HUP INT TERM PIPE
-            sync -f "$1"
-            fsfreeze --freeze "$1" || exit
-            if timeout -s KILL "$4" cp --reflink=always "$2" "$3" 2>/dev/null; then
-                status=0
-            elif [ "$5" = true ]; then
-                timeout -s KILL "$4" cp --sparse=auto "$2" "$3"
-                status=$?
-            else
-                status=%d
-            fi
-            # This fails if something else has thawed it, and the copy is then not consistent.
-            fsfreeze --unfreeze "$1" && exit "$status"
-            """.formatted(NO_SPACE);
-
-    /** Like {@link #COPY}. Arguments: mount point, seconds, a command. */
-    private static final String WHILE_FROZEN = """
-            trap '' HUP INT TERM PIPE
-            point=$1 && shift
-            sync -f "$point"
-            fsfreeze --freeze "$point" || exit
-            timeout -s KILL "$@"
-            status=$?
-            fsfreeze --unfreeze "$point" && exit "$status"
-            """;
 
     /** With this option, systemd unmounts a file system before it stops the network. */
     static final String NEEDS_NETWORK = ",_netdev";
@@ -210,26 +172,8 @@ final class LoopMounts {
         }
     }
 
-    /** Runs a command that takes a snapshot, while nothing can write to a file system that may be mounted. */
-    static void whileFrozen(Path point, Duration limit, List<String> command) throws IOException, InterruptedException {
-        var arguments = new ArrayList<Object>(List.of("--wait"));
-        if (isMounted(point)) {
-            arguments.addAll(List.of(
-                    "flock", lock(point), "sh", "-c", WHILE_FROZEN, "snapshot", point, limit.toMillis() / 1000.0));
-        }
-        arguments.addAll(command);
-        Programs.Result result = Programs.pipe(Programs.command("setsid", arguments.toArray()));
-        if (result.status() != 0) {
-            thaw(point);
-            throw new VolumeException(
-                    result.status() == TIMED_OUT
-                            ? "the snapshot was not taken within the worker's volume-freeze-limit"
-                            : "the snapshot was not taken: " + result.errors().strip());
-        }
-    }
-
     /** Held while the file system is frozen; outside it, where no task can lock it. */
-    private static Path lock(Path point) {
+    static Path lock(Path point) {
         return point.resolveSibling(point.getFileName() + ".lock");
     }
 
@@ -263,38 +207,5 @@ final class LoopMounts {
             throw new VolumeException("e2fsck failed: " + checked.errors() + checked.output());
         }
         Programs.run("resize2fs", image);
-    }
-
-    /**
-     * Makes a crash-consistent copy of an image.
-     *
-     * @param fits whether the disk has space for a copy that shares no blocks with the image
-     * @return false if the copy needs that space and does not have it
-     */
-    static boolean copy(Path image, Path point, Path copy, boolean fits, Duration freezeLimit)
-            throws IOException, InterruptedException {
-        if (!isMounted(point) && device(image).isEmpty()) {
-            if (fits) {
-                Programs.run("cp", "--reflink=auto", image, copy);
-                return true;
-            }
-            return Programs.pipe(Programs.command("cp", "--reflink=always", image, copy))
-                            .status()
-                    == 0;
-        }
-        mount(image, point);
-        double seconds = freezeLimit.toMillis() / 1000.0;
-        Programs.Result result = Programs.pipe(Programs.command(
-                "setsid", "--wait", "flock", lock(point), "sh", "-c", COPY, "copy", point, image, copy, seconds, fits));
-        if (result.status() == 0 || result.status() == NO_SPACE) {
-            return result.status() == 0;
-        }
-        thaw(point);
-        throw new VolumeException(
-                result.status() == TIMED_OUT
-                        ? "the volume could not be copied within the worker's volume-freeze-limit of "
-                                + seconds
-                                + " s; raise it, or put volume-dir on XFS or Btrfs, which copy at once"
-                        : "the volume could not be copied: " + result.errors().strip());
     }
 }

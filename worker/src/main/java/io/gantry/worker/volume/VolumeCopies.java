@@ -4,12 +4,15 @@ import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumePassphrase;
+import io.gantry.worker.linux.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,9 @@ final class VolumeCopies {
 
     /** The size of the copies in progress, which must fit on the disk together. */
     private final AtomicLong copyingBytes = new AtomicLong();
+
+    private final Set<VolumeKey> copyingMounted = ConcurrentHashMap.newKeySet();
+    private final UnchangedVolumes unchanged = new UnchangedVolumes();
 
     VolumeCopies(VolumeStore store, VolumeSettings settings) {
         this.store = store;
@@ -72,7 +78,7 @@ final class VolumeCopies {
         if (isEncrypted) {
             store.reserve(key, passphrase, size);
         }
-        writeCopy(directory, partial -> copyImage(key, partial));
+        writeCopy(directory, partial -> copyImage(key, job, partial));
     }
 
     /** Completes the {@link #make copy} of a volume in Ceph. It needs no lock, so a task can start meanwhile. */
@@ -81,7 +87,7 @@ final class VolumeCopies {
         if (store.isShared(key) && !Files.exists(directory.resolve(VolumeStore.IMAGE))) {
             long used = Math.min(store.requireSize(key), store.cephImages(key).usedBytes(VolumeStore.name(key)));
             try {
-                store.requireSpace(copyingBytes.addAndGet(used));
+                requireSpace(copyingBytes.addAndGet(used));
                 writeCopy(directory, partial -> store.cephImages(key).export(VolumeStore.name(key), job, partial));
             } finally {
                 copyingBytes.addAndGet(-used);
@@ -125,16 +131,78 @@ final class VolumeCopies {
         }
     }
 
-    private void copyImage(VolumeKey key, Path copy) throws IOException, InterruptedException {
-        long used = 512 * Long.parseLong(Programs.run("stat", "--format=%b", store.image(key)));
-        long needed = copyingBytes.addAndGet(used);
-        try {
-            boolean fits = store.freeBytes() >= needed + VolumeStore.RESERVED_BYTES;
-            if (!LoopMounts.copy(store.image(key), store.mountPoint(key), copy, fits, settings.freezeLimit())) {
-                throw store.noSpace(needed);
+    private void copyImage(VolumeKey key, String job, Path copy) throws IOException, InterruptedException {
+        Path image = store.image(key);
+        Path point = store.mountPoint(key);
+        if (!LoopMounts.isMounted(point) && LoopMounts.device(image).isEmpty()) {
+            if (!reflink(image, copy)) {
+                withSpaceFor(image, () -> BlockCopy.ofUnused(image, copy, () -> requireSpace(0)));
             }
+            return;
+        }
+        LoopMounts.mount(image, point);
+        var freeze = new Freeze(point, settings.freezeLimit());
+        Operations.Operation mark = () -> unchanged.mark(key, job, point);
+        if (hasReflinks(copy)) {
+            freeze.flush();
+            freeze.during(() -> {
+                if (reflink(image, copy)) {
+                    mark.run();
+                }
+            });
+        }
+        if (!Files.exists(copy)) {
+            copyingMounted.add(key);
+            try {
+                withSpaceFor(image, () -> BlockCopy.ofMounted(image, copy, () -> requireSpace(0), freeze, mark));
+            } finally {
+                copyingMounted.remove(key);
+            }
+        }
+    }
+
+    /** Whether a volume is mounted, and stays locked for as long as it takes to copy its data. */
+    boolean isCopyingMounted(VolumeKey key) {
+        return copyingMounted.contains(key);
+    }
+
+    UnchangedVolumes unchanged() {
+        return unchanged;
+    }
+
+    /** Tries it with an empty file, as a failed attempt with the image would cost a freeze. */
+    private static boolean hasReflinks(Path copy) throws IOException, InterruptedException {
+        Path empty = Files.write(copy.resolveSibling("empty"), new byte[0]);
+        try {
+            return reflink(empty, copy);
+        } finally {
+            Files.delete(empty);
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    /** Leaves no copy if it fails. */
+    private static boolean reflink(Path file, Path copy) throws IOException, InterruptedException {
+        Programs.Result result = Programs.pipe(Programs.command("cp", "--reflink=always", file, copy));
+        if (result.status() != 0) {
+            Files.deleteIfExists(copy);
+        }
+        return result.status() == 0;
+    }
+
+    private void withSpaceFor(Path image, Operations.Operation copy) throws IOException, InterruptedException {
+        long used = BlockDevice.SECTOR_BYTES * Long.parseLong(Programs.run("stat", "--format=%b", image));
+        try {
+            requireSpace(copyingBytes.addAndGet(used));
+            copy.run();
         } finally {
             copyingBytes.addAndGet(-used);
         }
+    }
+
+    /** A copy must not take the space below which the worker stops tasks. */
+    private void requireSpace(long bytes) throws IOException {
+        DiskSpace disk = DiskSpace.of(settings.directory());
+        store.requireSpace(bytes, Math.max(VolumeStore.RESERVED_BYTES, disk == null ? 0 : disk.reserveBytes()));
     }
 }

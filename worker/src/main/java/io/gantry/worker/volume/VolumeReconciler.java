@@ -48,8 +48,10 @@ final class VolumeReconciler {
             var work = new Work(key, volume.next());
             VolumeStatus status = volume.status(operations.failure(work), cephProblem.apply(key));
             if (status.state() == VolumeStatus.State.AVAILABLE && !volume.shared()) {
-                status = status.with(
-                        new VolumeStatus.Local(store.encrypted(key).exists(), attachments.familyOfHolder(key)));
+                status = status.with(new VolumeStatus.Local(
+                        store.encrypted(key).exists(),
+                        attachments.familyOfHolder(key),
+                        new VolumeStatus.Changes(store.copies().unchanged().since(key))));
             }
             if (!creating || volume.is(Intent.CREATE)) {
                 statuses.add(status);

@@ -90,10 +90,23 @@ public final class VolumeStore {
 
     static void unmountAll(Path directory, BlockEncryption encryption) throws IOException, InterruptedException {
         for (Path point : mountPoints(directory.resolve("mounts"))) {
+            if (!CephDisk.isIn(directory.resolve("images").resolve(point.getFileName()))) {
+                removeTrace(point);
+            }
             LoopMounts.unmount(point);
         }
         lockAll(directory.resolve("images"), encryption);
         lockAll(directory.resolve("tmp"), encryption);
+    }
+
+    private static void removeTrace(Path point) {
+        try {
+            if (LoopMounts.isMounted(point)) {
+                WriteTrace.remove(BlockDevice.of(point));
+            }
+        } catch (IOException broken) {
+            // It only takes memory, until the next snapshot on that device replaces it.
+        }
     }
 
     private static void lockAll(Path parent, BlockEncryption encryption) throws IOException, InterruptedException {
@@ -119,6 +132,7 @@ public final class VolumeStore {
             } else if (!CephDisk.isIn(images.resolve(
                     point.getFileName()))) { // Ceph may be away, so CephMonitor thaws its volumes in the background.
                 LoopMounts.thaw(point);
+                removeTrace(point);
             }
         }
         if (Files.exists(temporary)) {
@@ -338,7 +352,7 @@ public final class VolumeStore {
 
     void create(DesiredVolume volume, Restic restic) throws IOException, InterruptedException {
         String name = name(volume.key());
-        requireSpace(volume.source() == null ? 0 : restic.sizeBytes(volume.source()));
+        requireSpace(volume.source() == null ? 0 : restic.sizeBytes(volume.source()), RESERVED_BYTES);
         Path staged = Files.createTempDirectory(directory("tmp"), "new-");
         var encrypted = new EncryptedDirectory(staged, encryption);
         VolumePassphrase passphrase = volume.passphrase();
@@ -398,15 +412,12 @@ public final class VolumeStore {
         }
     }
 
-    void requireSpace(long bytes) throws IOException {
-        if (freeBytes() < bytes + RESERVED_BYTES) {
-            throw noSpace(bytes);
+    void requireSpace(long bytes, long reserveBytes) throws IOException {
+        long free = freeBytes();
+        if (free < bytes + reserveBytes) {
+            throw new VolumeException("the worker's disk is full: %s has %d MiB free and needs %d MiB"
+                    .formatted(settings.directory(), free >> 20, (bytes + reserveBytes) >> 20));
         }
-    }
-
-    VolumeException noSpace(long bytes) throws IOException {
-        return new VolumeException("the worker's disk is full: %s has %d MiB free and needs %d MiB"
-                .formatted(settings.directory(), freeBytes() >> 20, (bytes + RESERVED_BYTES) >> 20));
     }
 
     long requireSize(VolumeKey key) throws IOException {
@@ -472,6 +483,7 @@ public final class VolumeStore {
     }
 
     void unmount(VolumeKey key) throws IOException, InterruptedException {
+        copies.unchanged().forget(key);
         LoopMounts.unmount(mountPoint(key));
     }
 

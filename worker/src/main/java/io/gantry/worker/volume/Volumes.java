@@ -276,7 +276,10 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
                     throw new VolumeException(
                             VolumeException.Retry.ALWAYS, "the control plane has not given the volume to this task");
                 }
-                store.locked(key, () -> store.mount(key, listed == null ? null : listed.passphrase()));
+                // The task has attached the volume, so it stays mounted after the copy.
+                if (store.isShared(key) || !store.copies().isCopyingMounted(key)) {
+                    store.locked(key, () -> store.mount(key, listed == null ? null : listed.passphrase()));
+                }
             } catch (VolumeException failure) {
                 if (failure.retry() != VolumeException.Retry.ALWAYS
                         || (latest != null && !granted && waited.compareTo(MAX_UNLISTED_TIME) >= 0)) {

@@ -112,6 +112,21 @@ final class SnapshotsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ext3", "ext4", "xfs"})
+    void aVolumeIsUnchangedUntilOneBlockIsOverwritten(String type) throws Exception {
+        Path data = volumeWithData(worker, type, 1);
+        worker.run(SNAPSHOT, SUCCEEDED);
+        shell(data, "sync -f .");
+        worker.send(List.of());
+        assertThat(worker.awaitVolume(KEY, _ -> true).local().changes().noneSince())
+                .isEqualTo("snap-1");
+
+        shell(data, "dd if=/dev/urandom of=file bs=4k count=1 conv=notrunc oflag=direct; sync -f .");
+        worker.send(List.of());
+        worker.awaitVolume(KEY, each -> each.local().changes().noneSince() == null);
+    }
+
     @Test
     void forgettingASnapshotKeepsTheOthersAndFreesItsData() throws Exception {
         Path data = volumeWithData(worker, "ext4", 40);

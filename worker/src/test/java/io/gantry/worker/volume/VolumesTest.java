@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -159,10 +158,15 @@ final class VolumesTest {
         assertThat(shell(directory, "find . -type f")).isEmpty();
     }
 
-    /** Copies an image into a pipe that nobody reads, so that the volume stays frozen. */
+    /** Freezes a file system, and never finishes its copy. */
     static final class Copier {
         public static void main(String[] paths) throws Exception {
-            LoopMounts.copy(Path.of(paths[0]), Path.of(paths[1]), Path.of(paths[2]), false, Duration.ofSeconds(3));
+            Path point = Path.of(paths[0]);
+            WriteTrace.start(BlockDevice.of(point), _ -> {});
+            new Freeze(point, Duration.ofHours(1)).during(() -> {
+                System.out.println("frozen");
+                Thread.sleep(Duration.ofHours(1));
+            });
         }
     }
 
@@ -170,28 +174,23 @@ final class VolumesTest {
     void aVolumeIsThawedAlthoughTheWorkerIsKilled() throws Exception {
         worker.apply(volume(CREATE), AVAILABLE);
         Path data = worker.start("a", KEY);
-        String image = shell(directory, "mkfifo pipe; find . -name '*.img'");
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         Process copier = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Copier.class.getName(),
-                        image,
-                        data.toString(),
-                        "pipe")
-                .directory(directory.toFile())
+                        java, "-cp", System.getProperty("java.class.path"), Copier.class.getName(), data.toString())
                 .start();
-        Optional<ProcessHandle> copy = Optional.empty();
-        while (copy.isEmpty() && !copier.waitFor(Duration.ofMillis(20))) {
-            copy = copier.descendants()
-                    .filter(each -> each.info().command().orElse("").endsWith("/cp"))
-                    .findFirst();
+        try {
+            assertThat(copier.inputReader().readLine()).isEqualTo("frozen");
+            shell(data, "! fsfreeze --freeze .");
+        } finally {
+            copier.destroyForcibly().waitFor();
         }
-        assertThat(copy).isPresent();
-        copier.destroyForcibly().waitFor();
-
         shell(data, "until fsfreeze --freeze . 2>/dev/null; do sleep 0.1; done; fsfreeze --unfreeze .");
+
+        Path trace = Path.of("/sys/kernel/tracing/instances", shell(data, "stat --format=gantry-%Hd-%Ld ."));
+        assertThat(trace).exists();
+        worker.restart();
+        worker.apply(volume(KEEP), AVAILABLE);
+        assertThat(trace).doesNotExist();
     }
 
     @Test

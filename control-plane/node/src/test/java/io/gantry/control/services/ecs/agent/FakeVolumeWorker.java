@@ -44,6 +44,7 @@ public final class FakeVolumeWorker implements Outbound {
     public final WorkerId id;
     public final Map<VolumeKey, String> disk = new HashMap<>();
     public boolean failsJobs;
+    public boolean isPreviousRelease;
     public boolean holdsJobs;
     public boolean holdsUnmounts;
     public String cephProblem;
@@ -54,6 +55,7 @@ public final class FakeVolumeWorker implements Outbound {
     private final Site site;
     private final Map<String, VolumeKey> running = new HashMap<>();
     private final Map<String, JobStatus> results = new HashMap<>();
+    private final Map<VolumeKey, Map.Entry<String, String>> lastSnapshots = new HashMap<>();
     private final Set<String> awaited = new HashSet<>();
     public GantryVolumeMessage desired = new GantryVolumeMessage(List.of(), List.of());
     private WorkerSession session;
@@ -154,19 +156,23 @@ public final class FakeVolumeWorker implements Outbound {
     public void report() {
         var statuses = new ArrayList<VolumeStatus>();
         for (DesiredVolume each : desired.volumes()) {
+            VolumeStatus.State state = reconcile(each);
             statuses.add(new VolumeStatus(
                     each.key(),
-                    reconcile(each),
+                    state,
                     each.sizeBytes(),
                     null,
                     each.shared() == null ? null : cephProblem,
-                    releasedAt(each)));
+                    releasedAt(each),
+                    each.shared() == null && state == VolumeStatus.State.AVAILABLE
+                            ? new VolumeStatus.Local(false, null, changes(each.key()))
+                            : null));
         }
         disk.keySet().stream()
                 .filter(key ->
                         desired.volumes().stream().noneMatch(each -> each.key().equals(key)))
                 .forEach(key -> statuses.add(new VolumeStatus(key, VolumeStatus.State.AVAILABLE, 1L << 30, null, null)
-                        .with(new VolumeStatus.Local(false, null))));
+                        .with(new VolumeStatus.Local(false, null, null))));
         session.received(new AcsMessage.GantryVolumeStatusMessage(
                 statuses,
                 desired.jobs().stream()
@@ -182,6 +188,14 @@ public final class FakeVolumeWorker implements Outbound {
                                 site.ceph.keySet().stream()
                                         .map(key -> new PoolListing.Image(key, 1L << 30, false))
                                         .toList())));
+    }
+
+    private VolumeStatus.Changes changes(VolumeKey key) {
+        Map.Entry<String, String> last = lastSnapshots.get(key);
+        return isPreviousRelease
+                ? null
+                : new VolumeStatus.Changes(
+                        last != null && last.getValue().equals(disk.get(key)) ? last.getKey() : null);
     }
 
     private Long releasedAt(DesiredVolume volume) {
@@ -229,6 +243,7 @@ public final class FakeVolumeWorker implements Outbound {
             site.snapshots.remove(job.snapshotId());
         } else {
             site.snapshots.put(stored, storageOf(job.volume()).get(job.volume()));
+            lastSnapshots.put(job.volume(), Map.entry(job.id(), site.snapshots.get(stored)));
         }
         return new JobStatus(job.id(), JobStatus.State.SUCCEEDED, stored, 0, 0, null);
     }
