@@ -78,6 +78,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Over 5 % of the responses of {{ $labels.target_group }} are 5xx."
+      - alert: GantryVolumeSnapshotFailed
+        expr: max by (account, region, volume) (gantry_volume_snapshot_failed{job="gantry-nodes"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The automatic snapshot of {{ $labels.volume }} has failed. See its StateMessage in aws ec2 describe-snapshots."
       - alert: GantryDatabaseSnapshotOld
         expr: min by (account, region, database) (gantry_database_snapshot_age_seconds{job="gantry-nodes"}) > 30 * 3600
         for: 15m

@@ -53,6 +53,17 @@ tests:
             exp_annotations: {summary: subnet subnet-1 has nearly run out. See gantry status.}
   - interval: 1m
     input_series:
+      - {series: 'gantry_volume_snapshot_failed{job="gantry-nodes", instance="a", volume="vol-1"}', values: 1x10 stale}
+    alert_rule_test:
+      - {alertname: GantryVolumeSnapshotFailed, eval_time: 4m}
+      - {alertname: GantryVolumeSnapshotFailed, eval_time: 12m}
+      - alertname: GantryVolumeSnapshotFailed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, volume: vol-1}
+            exp_annotations: {summary: "The automatic snapshot of vol-1 has failed. See its StateMessage in aws ec2 describe-snapshots."}
+  - interval: 1m
+    input_series:
       - {series: 'gantry_database_archive_lag_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 20x4 80+60x25}
       - {series: 'gantry_database_archive_gap_age_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 85800+60x30}
       - {series: 'gantry_database_snapshot_age_seconds{job="gantry-nodes", instance="a", database="db:shop"}', values: 107700+60x30}

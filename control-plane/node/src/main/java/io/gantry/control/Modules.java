@@ -47,6 +47,7 @@ import io.gantry.control.services.dynamodb.DynamoDbModule;
 import io.gantry.control.services.dynamodb.core.DynamoDbState;
 import io.gantry.control.services.ebs.EbsModule;
 import io.gantry.control.services.ebs.controller.EbsWork;
+import io.gantry.control.services.ebs.core.AutomaticSnapshots;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -186,7 +187,8 @@ public final class Modules implements Schema.Source {
     public static List<ServiceModule> of(NodeContext node, EcsModule ecs, NodeLogic.Choices choices) {
         NodeTls tls = choices.tls();
         String dnsDomain = choices.dnsDomain();
-        ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
+        ecs.sessions()
+                .assign(new EbsWork(new ResticRepositories(node), new InstanceHosts(), node.clock(), node.random()));
         var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
         ecs.sessions()
@@ -237,7 +239,7 @@ public final class Modules implements Schema.Source {
                         new SkipRules(choices.skippedTypes())),
                 new KmsModule(node, authorizer(node)),
                 new SsmModule(node, authorizer(node)),
-                new ResticModule(node, InstanceHosts::isRegistered),
+                new ResticModule(node, InstanceHosts::isRegistered, AutomaticSnapshots::isOnlyPending),
                 new IamModule(node),
                 new ResourceGroupsModule(node),
                 new SecretsManagerModule(node, authorizer(node)),

@@ -6,6 +6,7 @@ import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.AutomaticSnapshots;
 import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -30,8 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of clusters, services, target groups and databases. Usage and traffic are those of the workers that
- * report to this node, so the nodes' figures add up; the others are equal on all nodes.
+ * The metrics of clusters, services, target groups, volumes and databases. Usage and traffic are those of the workers
+ * that report to this node, so the nodes' figures add up; the others are equal on all nodes.
  */
 public final class WorkloadCollector extends Collector {
     private static final int MAX_SERVICES = 10_000;
@@ -88,6 +89,12 @@ public final class WorkloadCollector extends Collector {
                 .list(there.state(), "")
                 .forEach(row ->
                         addBackups(families, region, row, BackupStatus.of(there.state(), row, clock.nowMillis()))));
+        visible.forEach((region, there) -> AutomaticSnapshots.failing(there.state())
+                .forEach(volume -> families.add(
+                        "gantry_volume_snapshot_failed",
+                        "1 for a volume whose last automatic snapshot has failed.",
+                        labels(region, "volume", volume),
+                        1)));
         telemetry.tasks().latest().stream()
                 .filter(task -> visible.containsKey(task.region()))
                 .collect(Collectors.groupingBy(task -> labels(

@@ -1,5 +1,6 @@
 package io.gantry.control.aws.api;
 
+import io.gantry.common.model.SnapshotPolicy;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestMembers;
@@ -90,6 +91,9 @@ public final class TagRules {
                     (key + tag.getValue()).chars().allMatch(c -> c >= ' ' || "\t\r\n".indexOf(c) >= 0),
                     "A tag cannot contain control characters.");
             invalid.unless(!isReserved(key), "Tag keys that begin with 'aws:' are reserved: '" + key + "'.");
+            invalid.unless(
+                    !key.equals(SnapshotPolicy.TAG) || SnapshotPolicy.isValid(tag.getValue()),
+                    "The tag " + SnapshotPolicy.TAG + " must be " + SnapshotPolicy.FORM + ".");
             invalid.unless(
                     !key.equals(VolumeKey.STORAGE_TAG)
                             || List.of("local", "ceph").contains(tag.getValue()),

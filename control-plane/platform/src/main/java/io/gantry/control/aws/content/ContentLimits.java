@@ -72,7 +72,7 @@ public final class ContentLimits {
                     null);
         }
         var share = new FairShare(quotaBytes, shares.accounts());
-        if (overQuotaBytes == 0 && share.isContended(totalBytes)) {
+        if (overQuotaBytes <= 0 && share.isContended(totalBytes)) {
             var held = new HashMap<>(usedBytes);
             uploadingBytes.forEach((account, more) -> held.merge(account, more, Long::sum));
             if (share.room(shares.owner(), held) < 0) {

@@ -49,7 +49,10 @@ public record ContentStore(
         return write(source, 0);
     }
 
-    /** The same for a write that is needed to free space: all content may exceed the quota by this much. */
+    /**
+     * The same for a write that is needed to free space: all content may exceed the quota by this much. A negative
+     * number leaves that much of the quota free.
+     */
     public Content write(InputStream source, long overQuotaBytes) throws IOException {
         return write(new Upload(ids.get()), source, overQuotaBytes);
     }

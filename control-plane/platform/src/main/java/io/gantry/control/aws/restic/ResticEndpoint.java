@@ -40,12 +40,19 @@ import tools.jackson.databind.node.ArrayNode;
  * Serves version 2 of restic's REST back end.
  *
  * @param registered whether the state of an account and region has a worker that is still registered
+ * @param automatic whether only an automatic snapshot writes to a repository now
  * @see <a href="https://restic.readthedocs.io/en/stable/100_references.html#rest-backend">REST Backend</a>
  */
-public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> registered) implements TransferEndpoint {
+public record ResticEndpoint(
+        NodeContext node, BiPredicate<State, WorkerId> registered, BiPredicate<State, String> automatic)
+        implements TransferEndpoint {
     private static final String LIST_TYPE = "application/vnd.x.restic.rest.v2";
     private static final String DATA = "data/";
     private static final long MAX_OVER_QUOTA_BYTES = 64 << 20;
+
+    /** Automatic snapshots leave this part of the quota to images, objects and the snapshots that users ask for. */
+    private static final int RESERVED_QUOTA_DIVISOR = 5;
+
     private static final Pattern PATH = Pattern.compile(ResticRepositories.PATH_PREFIX
             + "(?<region>[a-z0-9-]{1,32})/(?<account>[0-9]{12})/(?<name>"
             + ResticRepositories.NAME
@@ -179,6 +186,17 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
                 out -> contents(target).read(content, range.offset(), range.length(), out));
     }
 
+    private long overQuotaBytes(Target target) {
+        boolean neededToPrune =
+                target.path().startsWith("locks/") || target.path().startsWith("index/");
+        if (neededToPrune) {
+            return MAX_OVER_QUOTA_BYTES;
+        }
+        return automatic.test(target.state(), target.repository())
+                ? -(node.storage().limits().quotaBytes() / RESERVED_QUOTA_DIVISOR)
+                : 0;
+    }
+
     private Reply write(InputStream body, Target target) throws IOException {
         // Restic trusts its index, so a new snapshot would refer to the lost data.
         if (target.path().startsWith("snapshots/")
@@ -188,10 +206,7 @@ public record ResticEndpoint(NodeContext node, BiPredicate<State, WorkerId> regi
                     "Data of earlier snapshots was lost with the nodes that stored it. Delete them before you take a new one.");
         }
         MessageDigest digest = ResticRepositories.sha256();
-        boolean neededToPrune =
-                target.path().startsWith("locks/") || target.path().startsWith("index/");
-        Content content =
-                contents(target).write(new DigestInputStream(body, digest), neededToPrune ? MAX_OVER_QUOTA_BYTES : 0);
+        Content content = contents(target).write(new DigestInputStream(body, digest), overQuotaBytes(target));
         String hash = HexFormat.of().formatHex(digest.digest());
         if (!target.path().equals(ResticState.CONFIG) && !hash.equals(nameOf(target.path()))) {
             return text(400, "The content has the SHA-256 " + hash + ", which is not its name.");

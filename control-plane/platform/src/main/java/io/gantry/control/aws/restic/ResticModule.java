@@ -12,11 +12,13 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Serves restic repositories, and keeps their files from being swept. */
-public record ResticModule(NodeContext node, BiPredicate<State, WorkerId> registered) implements ServiceModule {
+public record ResticModule(
+        NodeContext node, BiPredicate<State, WorkerId> registered, BiPredicate<State, String> automatic)
+        implements ServiceModule {
 
     @Override
     public List<TransferEndpoint> transferEndpoints(TransferEndpoint.Context context) {
-        return List.of(new ResticEndpoint(node, registered));
+        return List.of(new ResticEndpoint(node, registered, automatic));
     }
 
     @Override

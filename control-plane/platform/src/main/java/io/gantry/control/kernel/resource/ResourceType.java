@@ -11,6 +11,7 @@ import io.gantry.control.kernel.state.View;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class ResourceType<M> {
     private final Class<M> model;
     private final Table<String, Resource<M>> table;
     private final Table<Name, Present> names;
+    private final @Nullable Table<String, Present> outsideQuota;
     private final Builder<M> rules;
 
     @SuppressWarnings("unchecked") // Class literals have no type arguments.
@@ -46,6 +48,10 @@ public final class ResourceType<M> {
         this.model = rules.model;
         this.table = Table.of(rules.name, (Class<Resource<M>>) (Class<?>) Resource.class, Resource::id);
         this.names = table.index(rules.name + ".names", this::nameOf);
+        Predicate<Resource<M>> exempt = rules.outsideQuota;
+        this.outsideQuota = exempt == null
+                ? null
+                : table.index(rules.name + ".outsideQuota", row -> exempt.test(row) ? row.id() : null);
     }
 
     /**
@@ -74,6 +80,7 @@ public final class ResourceType<M> {
                 id -> new Rejected("ResourceAlreadyExistsException", id + " already exists.");
         private Function<String, Rejected> inUse = id -> new Rejected("ResourceInUseException", id + " is in use.");
         private int quota = 10_000;
+        private @Nullable Predicate<Resource<M>> outsideQuota;
         private String quotaCode = "LimitExceededException";
         private String tooManyTagsCode = "TooManyTagsException";
 
@@ -108,6 +115,12 @@ public final class ResourceType<M> {
             return this;
         }
 
+        /** Names the resources that the quota neither counts nor rejects. */
+        public Builder<M> outsideQuota(Predicate<Resource<M>> exempt) {
+            outsideQuota = exempt;
+            return this;
+        }
+
         /** Sets the error code for more than 50 tags. */
         public Builder<M> tooManyTags(String errorCode) {
             tooManyTagsCode = errorCode;
@@ -121,7 +134,9 @@ public final class ResourceType<M> {
 
     /** Adds the type to the schema. */
     public void declare(Schema.Builder schema) {
-        schema.tables(table).quota(table, rules.quota, rules.quotaCode).model(name(), model, this);
+        schema.tables(table)
+                .quota(table, rules.quota, rules.quotaCode, outsideQuota)
+                .model(name(), model, this);
     }
 
     static ResourceType<?> named(String name) {

@@ -24,8 +24,21 @@ public final class Quotas {
     static final int DEFAULT_ACCOUNT_REGIONS = 2_000;
     static final String LIMIT_EXCEEDED = "LimitExceededException";
 
-    /** The default maximum of a table's rows in one account and region. */
-    public record Quota(Table<?, ?> table, int defaultMax, String errorCode) {}
+    /**
+     * The default maximum of a table's rows in one account and region.
+     *
+     * @param exempt an index of the rows that do not count
+     */
+    public record Quota(
+            Table<?, ?> table,
+            int defaultMax,
+            String errorCode,
+            @Nullable Table<?, ?> exempt) {
+        long count(View view) {
+            return (long) view.get(table).size()
+                    - (exempt == null ? 0 : view.get(exempt).size());
+        }
+    }
 
     /**
      * How much of a quota is used.
@@ -61,10 +74,10 @@ public final class Quotas {
     private static Stream<Usage> usageOfTables(State state, boolean shared) {
         return Schema.installed().quotas().stream()
                 .filter(quota -> (quota.table().scope() == Table.Scope.INSTALLATION) == shared)
-                .filter(quota -> state.get(quota.table()).size() > 0)
+                .filter(quota -> quota.count(state) > 0)
                 .map(quota -> new Usage(
                         quota.table().name(),
-                        state.get(quota.table()).size(),
+                        quota.count(state),
                         max(state.policy(), quota.table().name(), quota.defaultMax()),
                         null));
     }
@@ -89,7 +102,7 @@ public final class Quotas {
         for (Quota quota : quotasOfGrownTables(tx)) {
             Table<?, ?> table = quota.table();
             Reply.Rejected rejection =
-                    validate(tx, table.name(), tx.get(table).size(), quota.defaultMax(), quota.errorCode());
+                    validate(tx, table.name(), quota.count(tx), quota.defaultMax(), quota.errorCode());
             if (rejection != null
                     && tx.has(Feature.TOMBSTONES_ABOVE_QUOTA)
                     && Tombstone.areAllAdded(table, tx.before(), tx)) {
@@ -137,7 +150,7 @@ public final class Quotas {
         return grown.isEmpty()
                 ? List.of()
                 : Schema.installed().quotas().stream()
-                        .filter(quota -> grown.contains(quota.table()))
+                        .filter(quota -> grown.contains(quota.table()) && quota.count(tx) > quota.count(tx.before()))
                         .toList();
     }
 

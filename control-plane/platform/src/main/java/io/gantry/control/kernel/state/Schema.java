@@ -203,8 +203,13 @@ public final class Schema {
 
         /** Limits a table's rows in each account and region; the operator can set another maximum. */
         public Builder quota(Table<?, ?> table, int defaultMax, String errorCode) {
+            return quota(table, defaultMax, errorCode, null);
+        }
+
+        /** The same, without counting the rows in an index. */
+        public Builder quota(Table<?, ?> table, int defaultMax, String errorCode, @Nullable Table<?, ?> exempt) {
             schema.tablesWithQuota.add(table);
-            schema.quotas.add(new Quotas.Quota(table, defaultMax, errorCode));
+            schema.quotas.add(new Quotas.Quota(table, defaultMax, errorCode, exempt));
             return this;
         }
 

@@ -7,6 +7,7 @@ import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
 import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Clock;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.DesiredVolume.Intent;
 import io.gantry.common.volume.JobStatus;
@@ -23,6 +24,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.LostHistory;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.AutomaticSnapshots;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
@@ -33,16 +35,19 @@ import io.gantry.control.services.ebs.core.SnapshotData;
 import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.UnknownImages;
 import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ebs.core.VolumeHosts;
 import io.gantry.control.services.ebs.core.Volumes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the rows of EBS into a worker's volumes and jobs, and its reports into commands. */
-public record EbsWork(ResticRepositories repositories) implements VolumeWork {
+public record EbsWork(ResticRepositories repositories, VolumeHosts hosts, Clock clock, RandomGenerator random)
+        implements VolumeWork {
     private static final long GIB = 1L << 30;
     private static final int MAX_ERROR_LENGTH = 1_000;
 
@@ -185,7 +190,28 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
         assignedGarbage(scope)
                 .filter(garbage -> succeeded(ended.get(garbage.jobId())))
                 .forEach(garbage -> commands.add(GARBAGE.deletion(garbage.data().resticId())));
+        AutomaticSnapshots.next(
+                        scope.state(), hosts, scope.worker(), onOwnDisk(scope, report), clock.nowMillis(), random)
+                .ifPresent(commands::add);
         return commands;
+    }
+
+    /** Leaves out the volumes of a worker of release 0.4.0, which stay frozen while they are copied. */
+    private static List<AutomaticSnapshots.Reported> onOwnDisk(
+            VolumeWork.Scope scope, GantryVolumeStatusMessage report) {
+        var volumes = new ArrayList<AutomaticSnapshots.Reported>();
+        for (VolumeStatus status : report.volumes()) {
+            VolumeStatus.Changes changes =
+                    status.local() == null ? null : status.local().changes();
+            Resource<EbsVolume> row = VOLUMES.find(scope.state(), status.key().id());
+            if (changes != null
+                    && row != null
+                    && new VolumeCopy.Key(scope.worker(), row.id(), status.key().generation())
+                            .equals(row.model().copy())) {
+                volumes.add(new AutomaticSnapshots.Reported(row, changes.noneSince()));
+            }
+        }
+        return volumes;
     }
 
     private static @Nullable Command reported(VolumeWork.Scope scope, VolumeStatus status) {

@@ -7,7 +7,8 @@ import software.amazon.awssdk.services.ec2.model.Snapshot;
 /**
  * A snapshot of a volume.
  *
- * @param spec as it is described, without id, owner, start time and tags
+ * @param spec as it is described, without id, owner, start time and tags. An automatic snapshot has the time of the
+ *     node that started it
  * @param fileSystem null if the volume never had one
  * @param copy what is backed up; null if the volume had no copy
  * @param data null until it is completed, and for a volume that was never written
@@ -25,6 +26,10 @@ public record EbsSnapshot(
 
     public boolean completed() {
         return "completed".equals(spec.stateAsString());
+    }
+
+    public boolean failed() {
+        return !pending() && !completed();
     }
 
     public EbsSnapshot asPublished() {

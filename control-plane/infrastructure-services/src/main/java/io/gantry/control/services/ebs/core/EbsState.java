@@ -33,6 +33,7 @@ public final class EbsState {
                     "InvalidParameterValue",
                     "The snapshot '" + id + "' is managed by AWS Backup. Delete its recovery point instead."))
             .quota(100_000, "SnapshotLimitExceeded")
+            .outsideQuota(AutomaticSnapshots::isAutomatic)
             .tooManyTags("TagLimitExceeded")
             .build();
 
@@ -73,6 +74,11 @@ public final class EbsState {
                 .command("ebs.reassignCopy", FeatureLevel.V4, SharedCopies.Reassign.class, SharedCopies::reassign)
                 .command("ebs.reportShared", FeatureLevel.V4, SharedCopies.Report.class, SharedCopies::report)
                 .command("ebs.startSnapshot", FeatureLevel.V2, Snapshots.Start.class, Snapshots::start)
+                .command(
+                        "ebs.startAutomaticSnapshot",
+                        FeatureLevel.V5,
+                        AutomaticSnapshots.Start.class,
+                        AutomaticSnapshots::start)
                 .command("ebs.endSnapshot", FeatureLevel.V2, Snapshots.End.class, Snapshots::end)
                 .command("ebs.deleteSnapshot", FeatureLevel.V2, Snapshots.Delete.class, Snapshots::delete);
     }

@@ -14,7 +14,6 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.View;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +21,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which snapshots to start or fail, and which data to remove, in one account and region. */
+/** Decides which snapshots to start, fail or delete, and which data to remove, in one account and region. */
 public final class SnapshotPlan {
-    /** Marks the snapshots that Gantry takes by itself. */
+    /** Marks the snapshots that Gantry takes to move a volume. */
     public static final String FINAL_TAG = "gantry:final-snapshot";
 
     private static final long RETRY_MILLIS = 60_000;
@@ -75,6 +74,7 @@ public final class SnapshotPlan {
                         && hosts.isLost(view, row.model().copy().worker()))
                 .forEach(row -> commands.add(afterLoss(row)));
         finalSnapshots(random).forEach(commands::add);
+        AutomaticSnapshots.deletions(view).forEach(commands::add);
         List<Resource<Garbage>> garbage = GARBAGE.list(view, "")
                 .filter(row -> !used.contains(row.model().data())
                         && usesRepository(row.model().data().repository()))
@@ -129,14 +129,14 @@ public final class SnapshotPlan {
         }
         Resource<EbsSnapshot> last = Snapshots.finalOf(view, volume);
         return last == null
-                || (isFailed(last)
+                || (last.model().failed()
                         && nowMillis >= last.model().spec().completionTime().toEpochMilli() + RETRY_MILLIS);
     }
 
     /** Replaces the last attempt, so that failures do not accumulate. */
     private Command finalSnapshot(Resource<EbsVolume> volume, RandomGenerator random) {
         var start = new Snapshots.Start(
-                "snap-0" + HexFormat.of().toHexDigits(random.nextLong()),
+                Snapshots.newId(random),
                 volume.id(),
                 "Final snapshot of " + volume.id()
                         + (VolumeStorage.isMisplaced(view, volume)
@@ -147,9 +147,5 @@ public final class SnapshotPlan {
         return failed == null || !failed.tags().containsKey(FINAL_TAG)
                 ? start
                 : Command.Atomic.of(List.of(new Snapshots.Delete(failed.id()), start));
-    }
-
-    private static boolean isFailed(Resource<EbsSnapshot> snapshot) {
-        return !snapshot.model().pending() && !snapshot.model().completed();
     }
 }

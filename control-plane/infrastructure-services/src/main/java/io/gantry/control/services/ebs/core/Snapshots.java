@@ -10,11 +10,15 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Snapshot;
 
@@ -32,7 +36,15 @@ public final class Snapshots {
 
     private Snapshots() {}
 
+    static String newId(RandomGenerator random) {
+        return "snap-0" + HexFormat.of().toHexDigits(random.nextLong());
+    }
+
     static Reply start(Tx tx, Start start) {
+        return start(tx, start, null);
+    }
+
+    static Reply start(Tx tx, Start start, @Nullable Instant clockTime) {
         Resource<EbsVolume> row = VOLUMES.find(tx, start.volumeId());
         if (row == null) {
             return VOLUMES.notFound(start.volumeId());
@@ -47,6 +59,7 @@ public final class Snapshots {
                 .encrypted(volume.spec().encrypted())
                 .kmsKeyId(volume.spec().kmsKeyId())
                 .description(start.description())
+                .startTime(clockTime)
                 .state("pending")
                 .progress("0%")
                 .build();
@@ -125,8 +138,11 @@ public final class Snapshots {
     /** The latest completed snapshot of a volume, else the one that it was created from. */
     public static @Nullable Resource<EbsSnapshot> latestOf(View view, Resource<EbsVolume> volume) {
         String origin = volume.model().spec().snapshotId();
-        return EbsState.snapshotsOf(view, volume.id())
-                .filter(row -> row.model().completed())
+        Stream<Resource<EbsSnapshot>> requested = EbsState.snapshotsOf(view, volume.id())
+                .filter(row -> row.model().completed() && !AutomaticSnapshots.isAutomatic(row));
+        return Stream.concat(
+                        requested,
+                        AutomaticSnapshots.completed(view, volume.id()).limit(1))
                 // A date in the future does not compare with one of the present, but the order of their writes does.
                 .collect(Collectors.toMap(
                         row -> row.isPostdated(view),

@@ -12,6 +12,9 @@ public interface VolumeHosts {
 
     boolean isDraining(View view, WorkerId worker);
 
+    /** Whether the service with this key passes its volumes on from task to task. */
+    boolean keepsVolumes(View view, String service);
+
     /** Those that are connected, reach a Ceph pool and have these attributes. */
     Stream<WorkerId> reaching(View view, String pool, List<String> attributes);
 

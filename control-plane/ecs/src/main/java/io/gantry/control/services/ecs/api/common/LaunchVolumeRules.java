@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.common;
 
+import io.gantry.common.model.SnapshotPolicy;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -124,7 +125,8 @@ public final class LaunchVolumeRules {
         for (EBSTagSpecification each : given.tagSpecifications()) {
             each.tags().forEach(tag -> Tags.checkKey(tag.key()));
             each.tags().stream()
-                    .filter(tag -> tag.key().equals(VolumeStorage.TAG))
+                    .filter(tag ->
+                            tag.key().equals(VolumeStorage.TAG) || tag.key().equals(SnapshotPolicy.TAG))
                     .forEach(tag -> Tags.validate(List.of(tag)));
             tags += each.tags().size();
         }

@@ -6,6 +6,8 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.VolumeHosts;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,6 +55,12 @@ public final class InstanceHosts implements VolumeHosts {
     public boolean isDraining(View view, WorkerId worker) {
         Worker row = view.get(EcsTables.WORKERS, worker);
         return row != null && row.status() == Worker.Status.DRAINING;
+    }
+
+    @Override
+    public boolean keepsVolumes(View view, String service) {
+        Service row = view.get(EcsTables.SERVICES, ServiceKey.parse(service));
+        return row != null && row.keepsVolumes();
     }
 
     @Override
