@@ -51,7 +51,7 @@ export default function Audit() {
             }
         >
             <Listing
-                title={`The last ${MAX_RECORDS} changes made through this node`}
+                title={`The last ${MAX_RECORDS} changes and reads of secrets made through this node`}
                 label="records"
                 source={["audit", since]}
                 load={() => load(since)}

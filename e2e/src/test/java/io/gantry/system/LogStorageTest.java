@@ -288,7 +288,7 @@ class LogStorageTest {
 
             assertThat(s3.listObjectsV2(r -> r.bucket("bucket")).contents())
                     .anyMatch(object -> object.key().startsWith("gantry/logs-"))
-                    .allMatch(object -> object.key().matches("gantry/(logs|owner|backup|backupdata)-.*"));
+                    .allMatch(object -> object.key().matches("gantry/(logs|audit|owner|backup|backupdata)-.*"));
             for (String id : store.list("logs-")) {
                 store.delete(id);
             }

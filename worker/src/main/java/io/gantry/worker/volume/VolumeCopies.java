@@ -171,7 +171,7 @@ final class VolumeCopies {
     }
 
     /** Tries it with an empty file, as a failed attempt with the image would cost a freeze. */
-    private static boolean hasReflinks(Path copy) throws IOException, InterruptedException {
+    private boolean hasReflinks(Path copy) throws IOException, InterruptedException {
         Path empty = Files.write(copy.resolveSibling("empty"), new byte[0]);
         try {
             return reflink(empty, copy);
@@ -181,9 +181,17 @@ final class VolumeCopies {
         }
     }
 
-    /** Leaves no copy if it fails. */
-    private static boolean reflink(Path file, Path copy) throws IOException, InterruptedException {
-        Programs.Result result = Programs.pipe(Programs.command("cp", "--reflink=always", file, copy));
+    /** Leaves no copy if it fails. Writes to the file wait until it ends, also after a thaw, so it has a limit. */
+    private boolean reflink(Path file, Path copy) throws IOException, InterruptedException {
+        Programs.Result result = Programs.pipe(Programs.command(
+                "timeout",
+                "-s",
+                "KILL",
+                settings.freezeLimit().toMillis() / 1000.0,
+                "cp",
+                "--reflink=always",
+                file,
+                copy));
         if (result.status() != 0) {
             Files.deleteIfExists(copy);
         }

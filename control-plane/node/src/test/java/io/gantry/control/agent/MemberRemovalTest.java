@@ -63,15 +63,25 @@ class MemberRemovalTest {
         }
     }
 
+    /** Returns their number, once two of the archiver's rounds have had time to store what the test has done. */
+    private int awaitAuditSegments() throws Exception {
+        Thread.sleep(12_000);
+        return (int) files(1).stream()
+                .filter(blob -> blob.getFileName().toString().startsWith("audit-"))
+                .count();
+    }
+
     @Test
     void aNodeThatHasLostItsBlobsCopiesThemAgainAndTheStatusFollows() throws Exception {
         try (var trio = new Trio(directory)) {
             upload(trio, 1);
             assertThat(trio.operate(1, "create-backup", "{}").statusCode()).isEqualTo(200);
+            int blobs = 4 + awaitAuditSegments();
             for (int node = 1; node <= Trio.COUNT; node++) {
                 int each = node;
                 Await.PROCESSES.until(
-                        "an object and a backup on each node", () -> files(each).size() == 4);
+                        "an object, a backup and the audit log on each node",
+                        () -> files(each).size() == blobs);
             }
             trio.stop(3);
             for (int node : others(1)) {
@@ -81,7 +91,8 @@ class MemberRemovalTest {
             }
             assertThat(redundancy(trio))
                     .hasToString(
-                            "{\"blobs\":4,\"singleCopy\":4,\"unavailable\":0,\"toCopy\":{\"n1\":0,\"n2\":4},\"silent\":[\"n3\"],\"safeToLoseNode\":false}");
+                            "{\"blobs\":%d,\"singleCopy\":%1$d,\"unavailable\":0,\"toCopy\":{\"n1\":0,\"n2\":%1$d},\"silent\":[\"n3\"],\"safeToLoseNode\":false}",
+                            blobs);
 
             trio.start(3);
 

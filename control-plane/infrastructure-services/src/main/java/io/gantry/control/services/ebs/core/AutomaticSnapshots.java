@@ -54,6 +54,8 @@ public final class AutomaticSnapshots {
     public record Reported(
             Resource<EbsVolume> row, @Nullable String unchangedSince) {}
 
+    private static final long MIN_DETACHED_MILLIS = 300_000;
+
     private AutomaticSnapshots() {}
 
     public static boolean isAutomatic(Resource<EbsSnapshot> row) {
@@ -133,8 +135,10 @@ public final class AutomaticSnapshots {
         EbsVolume.Attachment attachment = volume.use().attachment();
         String service = volume.use().service();
         return attachment == null
-                // A drain takes a snapshot of its own.
-                ? !Snapshots.isSaved(view, volume) && !hosts.isDraining(view, worker)
+                // A drain takes a snapshot of its own. The next task of a deployment would wait for the copy.
+                ? !Snapshots.isSaved(view, volume)
+                        && !hosts.isDraining(view, worker)
+                        && view.nowMillis() - volume.use().sinceMillis() >= MIN_DETACHED_MILLIS
                 : !attachment.deleteOnTermination() || (service != null && hosts.keepsVolumes(view, service));
     }
 

@@ -58,14 +58,16 @@ final class Tags {
         rows(edit, request.resources()).forEach(row -> edit.put(row.plusTags(added)));
     }
 
-    /** Without tags, deletes all; a tag with a value is deleted only if the value is equal. */
+    /** Without tags, deletes all but the reserved ones; a tag with a value is deleted only if the value is equal. */
     private static void delete(Edit edit, DeleteTagsRequest request) {
         Ec2Resources.TOO_MANY_TAGS.unless(
                 request.tags().size() <= MAX_TAGS, "A resource can have at most " + MAX_TAGS + " tags.");
         for (Resource<?> row : rows(edit, request.resources())) {
             edit.put(
                     request.tags().isEmpty()
-                            ? row.withTags(Map.of())
+                            ? row.minusTags(row.tags().keySet().stream()
+                                    .filter(key -> !TagRules.isReserved(key))
+                                    .toList())
                             : row.minusTags(TagRules.removedKeys(request, row.tags())));
         }
     }
