@@ -76,12 +76,12 @@ class MemberRemovalTest {
         try (var trio = new Trio(directory)) {
             upload(trio, 1);
             assertThat(trio.operate(1, "create-backup", "{}").statusCode()).isEqualTo(200);
-            int blobs = 4 + awaitAuditSegments();
+            int stored = 4 + awaitAuditSegments();
             for (int node = 1; node <= Trio.COUNT; node++) {
                 int each = node;
                 Await.PROCESSES.until(
                         "an object, a backup and the audit log on each node",
-                        () -> files(each).size() == blobs);
+                        () -> files(each).size() == stored);
             }
             trio.stop(3);
             for (int node : others(1)) {
@@ -89,7 +89,12 @@ class MemberRemovalTest {
                     Files.delete(blob);
                 }
             }
-            assertThat(redundancy(trio))
+            JsonNode status = redundancy(trio);
+            int blobs = status.path("blobs").asInt();
+            assertThat(blobs)
+                    .as("without the audit segments that longer ones have replaced")
+                    .isBetween(5, stored);
+            assertThat(status)
                     .hasToString(
                             "{\"blobs\":%d,\"singleCopy\":%1$d,\"unavailable\":0,\"toCopy\":{\"n1\":0,\"n2\":%1$d},\"silent\":[\"n3\"],\"safeToLoseNode\":false}",
                             blobs);
@@ -100,8 +105,9 @@ class MemberRemovalTest {
                     "two copies of each",
                     () -> redundancy(trio).path("safeToLoseNode").asBoolean());
             assertThat(files(1))
-                    .allMatch(blob -> others(1).stream()
-                            .anyMatch(node -> Files.exists(blobs(node).resolve(blob.getFileName()))));
+                    .filteredOn(blob -> others(1).stream()
+                            .anyMatch(node -> Files.exists(blobs(node).resolve(blob.getFileName()))))
+                    .hasSizeGreaterThanOrEqualTo(blobs);
         }
     }
 

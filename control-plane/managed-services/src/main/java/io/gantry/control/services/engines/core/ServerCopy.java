@@ -62,7 +62,7 @@ public record ServerCopy(State state, String serverId, int number) {
                 .findFirst();
     }
 
-    /** Whether the pool has a worker for a standby of this member. One that is lost may return, so it counts. */
+    /** Whether the pool has a worker for a standby of this member. A lost one counts, and a draining one does not. */
     public boolean hasSecondWorker() {
         Worker first = worker();
         int needed = first == null ? 2 : 1;

@@ -118,7 +118,6 @@ public final class StoreLifecycle implements ServerOwner {
         return server == null ? null : server.model().status().message();
     }
 
-    /** Whether a worker besides that of the primary can hold a member. A draining one cannot. */
     /** Why the messages have no second copy although they could, or null. An import reports for itself. */
     public static @Nullable String whyUnreplicated(State state, Resource<MessageStore> row) {
         Resource<Server> server = EngineState.SERVERS.find(state, row.id());
