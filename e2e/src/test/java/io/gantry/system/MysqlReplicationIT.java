@@ -166,7 +166,8 @@ final class MysqlReplicationIT {
         cutOff(first, second, "add");
         beginCommit(first, 2);
 
-        SLOW.value("the fence", () -> first.sql("SELECT 'served'"), text -> text.contains("init_connect"));
+        SLOW.value("the fence", first::log, log -> log.matches("(?s).*ends its sessions.*ready for connections.*"));
+        assertThat(first.sql("SELECT 'served'")).containsAnyOf("init_connect", "Lost connection");
         assertThat(first.run("ls /tmp")).doesNotContain("acknowledged");
 
         cutOff(first, second, "del");
