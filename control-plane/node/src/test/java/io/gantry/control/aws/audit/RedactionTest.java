@@ -194,7 +194,8 @@ class RedactionTest {
                 """.formatted(time.now());
         Files.writeString(directory.resolve(time.now().toString().substring(0, 10) + ".jsonl"), line);
         var out = new ByteArrayOutputStream();
-        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), time)
+        var stored = new StoredRecords(new TestNode().context);
+        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), stored, time)
                 .open(JsonMapper.shared().createObjectNode())
                 .writeTo(out);
         assertThat(out.toString(UTF_8)).contains("AKIANEW").doesNotContain("s3cret");
