@@ -3,7 +3,6 @@ package io.gantry.control.services.ebs.controller;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.volume.PoolListing;
-import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FeatureLevel;
@@ -59,12 +58,13 @@ final class UnknownCopyReports {
         if (listing == null || !UnknownImages.request(state, worker).equals(Optional.of(listing.request()))) {
             return null;
         }
-        Set<VolumeKey> known = UnknownImages.known(state);
+        Set<UnknownImages.Name> known = UnknownImages.known(state);
         return new UnknownImages.Report(
                 worker,
                 listing.request(),
                 listing.images().stream()
-                        .filter(image -> !known.contains(image.key())
+                        .filter(image -> !known.contains(new UnknownImages.Name(
+                                        image.key().id(), image.key().generation()))
                                 && VOLUME_ID.matcher(image.key().id()).matches())
                         .limit(UnknownCopies.MAX_PER_WORKER)
                         .map(image -> new UnknownCopies.Found(

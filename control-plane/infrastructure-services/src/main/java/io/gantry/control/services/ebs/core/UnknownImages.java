@@ -1,7 +1,6 @@
 package io.gantry.control.services.ebs.core;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.FeatureLevel;
 import io.gantry.control.kernel.state.LostHistory;
@@ -22,6 +21,9 @@ import java.util.stream.Stream;
 public final class UnknownImages {
     /** The last request that a worker has answered. */
     public record Listed(WorkerId worker, long request) {}
+
+    /** Identifies a copy without its worker. */
+    public record Name(String volumeId, long generation) {}
 
     /** Adds the images that no other worker of the pool has reported. */
     public record Report(WorkerId worker, long request, List<UnknownCopies.Found> images) implements Command {}
@@ -44,7 +46,7 @@ public final class UnknownImages {
     }
 
     /** The copies that the state has, whichever worker they are assigned to. */
-    public static Set<VolumeKey> known(View view) {
+    public static Set<Name> known(View view) {
         return Stream.concat(
                         view.get(EbsState.COPIES).values().map(VolumeCopy::key),
                         view.get(UnknownCopies.TABLE).values().map(UnknownCopies.UnknownCopy::key))
@@ -52,12 +54,12 @@ public final class UnknownImages {
                 .collect(Collectors.toSet());
     }
 
-    private static VolumeKey nameOf(VolumeCopy.Key key) {
-        return new VolumeKey(key.volumeId(), key.generation());
+    private static Name nameOf(VolumeCopy.Key key) {
+        return new Name(key.volumeId(), key.generation());
     }
 
     private static Reply report(Tx tx, Report report) {
-        Set<VolumeKey> known = known(tx);
+        Set<Name> known = known(tx);
         for (UnknownCopies.Found image : report.images()) {
             if (!known.contains(nameOf(image.key()))) {
                 tx.put(UnknownCopies.TABLE, new UnknownCopies.UnknownCopy(image, tx.nowMillis()));
