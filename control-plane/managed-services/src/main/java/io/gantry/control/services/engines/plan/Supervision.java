@@ -230,17 +230,16 @@ public final class Supervision {
                 view.spec().isCache() && view.row() != null ? new CacheFailover(view, seen, nowMillis) : null;
         Server.Status old = server.status();
         Report primary = seen.primary();
-        var sizes = new MemberSizes(view);
-        boolean wantsStandby = view.spec().wantsStandby();
         boolean needsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
         boolean inSync = server.roles().replication() == Replication.IN_SYNC;
-        boolean hadStandby = needsStandby && ((inSync && !sizes.runsSmall(view.standby())) || old.hadStandby());
+        boolean hadStandby =
+                needsStandby && ((inSync && !new MemberSizes(view).runsSmall(view.standby())) || old.hadStandby());
         boolean isDatabase = !view.spec().isCache()
                 && !view.spec().holdsQueues()
                 && FeatureLevel.V5.isIn(view.state().level());
         boolean singleCopy = isDatabase
                 && !inSync
-                && (old.singleCopy() || !wantsStandby || isStandbyLate(view, server, seen, nowMillis));
+                && (old.singleCopy() || !view.spec().wantsStandby() || isStandbyLate(view, server, seen, nowMillis));
         boolean current = primary.is("ready") && primary.text("configured").equals(server.stamp());
         String applied = current
                         && hadStandby == needsStandby
@@ -290,14 +289,34 @@ public final class Supervision {
                     .findFirst()
                     .orElse(null);
         }
+        return new Server.Status(
+                applied,
+                fault,
+                withWarnings(view, server, seen, cache, message),
+                current ? primary.is("pending_restart") : old.pendingRestart(),
+                hadStandby,
+                neededGib(view, primary),
+                server.roles().replication() == Replication.UNVERIFIED
+                        && new Verification(view, seen).awaitsUnknownStandby(),
+                current && isDatabase ? server.roles().epoch() : old.servedEpoch(),
+                singleCopy);
+    }
+
+    /** Adds what is wrong with a server that may still serve. */
+    private static @Nullable String withWarnings(
+            ServerView view, Server server, Observation seen, @Nullable CacheFailover cache, @Nullable String cause) {
+        String message = cause;
         if (message == null) {
             message = view.primary().problem();
         }
         if (message == null && cache != null) {
-            message = advice.forCache(cache);
+            message = new RecoveryAdvice(view, seen).forCache(cache);
         }
-        if (message == null && wantsStandby && !inSync && server.initialized()) {
-            message = ((needsStandby
+        if (message == null
+                && view.spec().wantsStandby()
+                && server.roles().replication() != Replication.IN_SYNC
+                && server.initialized()) {
+            message = ((view.spec().recovery() == ServerSpec.Recovery.STANDBY
                                     ? "The standby is not in sync, so there can be no failover. "
                                     : "Its second copy is not in sync, so a lost disk can lose commits. ")
                             + Stream.of(
@@ -308,22 +327,12 @@ public final class Supervision {
                                     .orElse(seen.standby().text("failure")))
                     .strip();
         }
-        if (primary.is("ready") && sizes.runsSmall(view.primary())) {
+        if (seen.primary().is("ready") && new MemberSizes(view).runsSmall(view.primary())) {
             message = ("It has taken over with small buffers, and restarts at full size once its worker has room. "
                             + Objects.requireNonNullElse(message, ""))
                     .strip();
         }
-        return new Server.Status(
-                applied,
-                fault,
-                message,
-                current ? primary.is("pending_restart") : old.pendingRestart(),
-                hadStandby,
-                neededGib(view, primary),
-                server.roles().replication() == Replication.UNVERIFIED
-                        && new Verification(view, seen).awaitsUnknownStandby(),
-                current && isDatabase ? server.roles().epoch() : old.servedEpoch(),
-                singleCopy);
+        return message;
     }
 
     /** The revision is the time at which the members were last told something new. */
