@@ -216,8 +216,11 @@ Resources:
         assertThat(check(file("a.yaml", template.formatted("postgres"))))
                 .as("%s", output)
                 .isZero();
-        assertThat(check(file("b.yaml", template.formatted("mysql")))).isOne();
-        assertThat(output.toString()).contains("MultiAZ");
+        assertThat(check(file("b.yaml", template.formatted("mysql"))))
+                .as("%s", output)
+                .isZero();
+        assertThat(check(file("c.yaml", template.formatted("oracle-ee")))).isOne();
+        assertThat(output.toString()).contains("oracle-ee");
     }
 
     @Test
