@@ -95,15 +95,21 @@ final class BlockCopy {
         }
     }
 
+    /** The first copy is only a trial, so that a volume which is too large is not frozen in vain. */
     private void copyFrozen(Freeze freeze, Operations.Operation onComplete) throws IOException, InterruptedException {
+        copyWithinLimitOf(freeze);
         freeze.during(() -> {
-            addData();
-            pass(freeze.limit(), false);
-            if (dirty.bytes() > 0) {
-                throw freeze.timedOut("; raise it, let the worker use tracefs, or put volume-dir on XFS or Btrfs");
-            }
+            copyWithinLimitOf(freeze);
             onComplete.run();
         });
+    }
+
+    private void copyWithinLimitOf(Freeze freeze) throws IOException, InterruptedException {
+        addData();
+        pass(freeze.limit(), false);
+        if (dirty.bytes() > 0) {
+            throw freeze.timedOut("; raise it, let the worker use tracefs, or put volume-dir on XFS or Btrfs");
+        }
     }
 
     private void copyWhileBacklogShrinks(WriteTrace trace, Freeze freeze) throws IOException, InterruptedException {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/** Runs the listed jobs. Successes are kept on disk, so a restart does not repeat them. */
+/** Runs the listed jobs. Their results are kept on disk, so a restart does not repeat them. */
 final class Jobs {
     private static final int MAX_RUNNING = 4;
 
@@ -58,7 +58,7 @@ final class Jobs {
         for (VolumeJob job : jobs) {
             // Asked first: a job that ends meanwhile must not be started again.
             boolean running = operations.isRunning(job.id());
-            JobStatus status = status(job.id());
+            JobStatus status = unlessDiskIsFull(status(job.id()));
             statuses.add(status);
             if (status.state() == State.RUNNING) {
                 unfinished.add(job.id());
@@ -80,6 +80,28 @@ final class Jobs {
             }
         }
         return statuses;
+    }
+
+    /** Fails a running job whose copy takes space that volumes need. */
+    private JobStatus unlessDiskIsFull(JobStatus status) throws IOException {
+        if (status.state() != State.RUNNING) {
+            return status;
+        }
+        try {
+            store.copies().requireSpaceBeside(status.id());
+            return status;
+        } catch (VolumeException full) {
+            operations.cancel(status.id()::equals);
+            var failed = new JobStatus(status.id(), State.FAILED, null, 0, 0, full.getMessage());
+            save(failed);
+            return failed;
+        }
+    }
+
+    private void save(JobStatus result) throws IOException {
+        WholeFile.write(
+                store.directory("jobs").resolve(result.id() + ".json"),
+                AcsJson.mapper().writeValueAsBytes(result));
     }
 
     private boolean awaitsTask(VolumeJob job) {
@@ -121,9 +143,7 @@ final class Jobs {
                             stored.bytesAdded(),
                             stored.bytesProcessed(),
                             null);
-            WholeFile.write(
-                    store.directory("jobs").resolve(job.id() + ".json"),
-                    AcsJson.mapper().writeValueAsBytes(status));
+            save(status);
         } finally {
             slots.release();
         }

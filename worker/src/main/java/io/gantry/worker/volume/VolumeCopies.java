@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The copies of volumes from which jobs upload snapshots. */
 final class VolumeCopies {
+    /** Marks the directory of a copy whose deletion frees its whole size. */
+    private static final String UNSHARED = "unshared";
 
     private final VolumeStore store;
     private final VolumeSettings settings;
@@ -86,12 +88,10 @@ final class VolumeCopies {
         Path directory = directory(key, job);
         if (store.isShared(key) && !Files.exists(directory.resolve(VolumeStore.IMAGE))) {
             long used = Math.min(store.requireSize(key), store.cephImages(key).usedBytes(VolumeStore.name(key)));
-            try {
-                requireSpace(copyingBytes.addAndGet(used));
-                writeCopy(directory, partial -> store.cephImages(key).export(VolumeStore.name(key), job, partial));
-            } finally {
-                copyingBytes.addAndGet(-used);
-            }
+            writeCopy(
+                    directory,
+                    partial -> withSpace(
+                            used, partial, () -> store.cephImages(key).export(VolumeStore.name(key), job, partial)));
             store.cephImages(key).removeSnapshot(VolumeStore.name(key), job);
         }
     }
@@ -136,7 +136,7 @@ final class VolumeCopies {
         Path point = store.mountPoint(key);
         if (!LoopMounts.isMounted(point) && LoopMounts.device(image).isEmpty()) {
             if (!reflink(image, copy)) {
-                withSpaceFor(image, () -> BlockCopy.ofUnused(image, copy, () -> requireSpace(0)));
+                withSpaceFor(image, copy, () -> BlockCopy.ofUnused(image, copy, () -> requireSpace(0)));
             }
             return;
         }
@@ -154,7 +154,7 @@ final class VolumeCopies {
         if (!Files.exists(copy)) {
             copyingMounted.add(key);
             try {
-                withSpaceFor(image, () -> BlockCopy.ofMounted(image, copy, () -> requireSpace(0), freeze, mark));
+                withSpaceFor(image, copy, () -> BlockCopy.ofMounted(image, copy, () -> requireSpace(0), freeze, mark));
             } finally {
                 copyingMounted.remove(key);
             }
@@ -198,19 +198,31 @@ final class VolumeCopies {
         return result.status() == 0;
     }
 
-    private void withSpaceFor(Path image, Operations.Operation copy) throws IOException, InterruptedException {
-        long used = BlockDevice.SECTOR_BYTES * Long.parseLong(Programs.run("stat", "--format=%b", image));
+    private void withSpaceFor(Path image, Path copy, Operations.Operation write)
+            throws IOException, InterruptedException {
+        withSpace(BlockDevice.SECTOR_BYTES * Long.parseLong(Programs.run("stat", "--format=%b", image)), copy, write);
+    }
+
+    private void withSpace(long bytes, Path copy, Operations.Operation write) throws IOException, InterruptedException {
         try {
-            requireSpace(copyingBytes.addAndGet(used));
-            copy.run();
+            requireSpace(copyingBytes.addAndGet(bytes));
+            write.run();
+            Files.write(copy.resolveSibling(UNSHARED), new byte[0]);
         } finally {
-            copyingBytes.addAndGet(-used);
+            copyingBytes.addAndGet(-bytes);
         }
     }
 
-    /** A copy must not take the space below which the worker stops tasks. */
+    /** A copy gives way before the disk is so full that the worker stops tasks. */
     private void requireSpace(long bytes) throws IOException {
         DiskSpace disk = DiskSpace.of(settings.directory());
-        store.requireSpace(bytes, Math.max(VolumeStore.RESERVED_BYTES, disk == null ? 0 : disk.reserveBytes()));
+        store.requireSpace(bytes, Math.max(VolumeStore.RESERVED_BYTES, disk == null ? 0 : disk.reserveBytes() / 2 * 3));
+    }
+
+    /** Throws if a job has a complete copy that shares no blocks with its volume, and the disk lacks space. */
+    void requireSpaceBeside(String job) throws IOException {
+        if (Files.exists(store.path(VolumeStore.COPIES).resolve(job).resolve(UNSHARED))) {
+            requireSpace(0);
+        }
     }
 }

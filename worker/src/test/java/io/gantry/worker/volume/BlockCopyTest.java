@@ -141,16 +141,40 @@ final class BlockCopyTest {
     void withoutATraceTheVolumeIsFrozenForTheWholeCopy() throws Exception {
         mount("ext4");
         var equal = new AtomicBoolean();
+        var states = new ArrayList<String>();
         // The kernel refuses to replace a trace that is open.
         try (var _ = WriteTrace.start(BlockDevice.of(point), _ -> {})) {
             BlockCopy.ofMounted(
                     image,
                     copy,
-                    () -> shell(point, "! fsfreeze --freeze ."),
+                    () -> states.add(state()),
                     freeze(),
                     () -> equal.set(Files.mismatch(image, copy) == -1));
         }
         assertThat(equal).isTrue();
+        assertThat(String.join("", states)).matches("(thawed){6,}(frozen){6,}");
+    }
+
+    private String state() throws IOException, InterruptedException {
+        return shell(
+                point,
+                "if fsfreeze --freeze . 2>/dev/null; then fsfreeze --unfreeze .; echo thawed; else echo frozen; fi");
+    }
+
+    @Test
+    void withoutATraceAVolumeThatTakesTooLongIsNotFrozen() throws Exception {
+        mount("ext4");
+        var states = new ArrayList<String>();
+        Operations.Operation slowDisk = () -> {
+            states.add(state());
+            shell(point, "sleep 2");
+        };
+        try (var _ = WriteTrace.start(BlockDevice.of(point), _ -> {})) {
+            var freeze = new Freeze(point, Duration.ofSeconds(2));
+            assertThatThrownBy(() -> BlockCopy.ofMounted(image, copy, slowDisk, freeze, () -> {}))
+                    .hasMessageContaining("let the worker use tracefs");
+        }
+        assertThat(states).containsExactly("thawed");
     }
 
     @Test

@@ -247,6 +247,29 @@ final class SnapshotsTest {
     }
 
     @Test
+    void aCopyThatAwaitsItsUploadGivesWayToAVolumeThatGrows() throws Exception {
+        shell(
+                directory,
+                "mkdir small; truncate -s 700M small.img; mkfs.ext4 -q -m 0 small.img; mount -o loop small.img small");
+        store.available = new CompletableFuture<>();
+        try (var other = new TestWorker(directory.resolve("small"), null, store.uri())) {
+            Path data = volumeWithData(other, "ext4", 120);
+            other.send(List.of(), SNAPSHOT);
+            shell(directory, "until [ -e small/volumes/copies/snap-1/disk.img ]; do sleep 0.1; done");
+            shell(data, "head -c 200M /dev/urandom > more; sync -f .");
+
+            assertThat(other.awaitJob("snap-1", each -> each.state() == JobStatus.State.FAILED)
+                            .error())
+                    .startsWith("the worker's disk is full");
+            shell(directory, "while [ -e small/volumes/copies/snap-1 ]; do sleep 0.1; done");
+            shell(data, "sha256sum --check sum");
+        } finally {
+            store.available.complete(null);
+            shell(directory, "umount --lazy small");
+        }
+    }
+
+    @Test
     void forgettingAJobRemovesWhatItHasStored() throws Exception {
         volumeWithData(worker, "ext4", 1);
         worker.run(SNAPSHOT, SUCCEEDED);
