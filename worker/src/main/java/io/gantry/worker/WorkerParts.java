@@ -397,7 +397,7 @@ final class WorkerParts implements AutoCloseable {
                 config.efs(),
                 config.dataDirectory().toAbsolutePath().resolve("firelens"),
                 this::containerInstanceArn);
-        return DockerRuntime.connect(settings, injected, needs, events);
+        return DockerRuntime.connect(settings, injected, needs, logLosses, events);
     }
 
     static Supplier<AccessKey> accessKey(WorkerConfig config) {

@@ -20,6 +20,7 @@ import io.gantry.worker.firelens.RouterDirectory;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerStreams;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.NamedFailureException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,11 +56,16 @@ final class DockerFirelens {
     private final Set<ContainerKey> routers = ConcurrentHashMap.newKeySet();
 
     DockerFirelens(
-            DockerClient client, DockerSettings settings, Info info, ContainerNeeds needs, ContainerStreams streams) {
+            DockerClient client,
+            DockerSettings settings,
+            Info info,
+            ContainerNeeds needs,
+            ContainerStreams streams,
+            LogLosses losses) {
         this.client = client;
         this.settings = settings;
         this.needs = needs;
-        forwarders = new Forwarders(streams);
+        forwarders = new Forwarders(streams, losses);
         unsupported = unsupported(settings, info);
     }
 

@@ -31,6 +31,7 @@ import io.gantry.worker.runtime.ContainerRuntime.Storage;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.StageWork;
 import io.gantry.worker.runtime.TaskVolumes;
 import java.io.IOException;
@@ -90,6 +91,7 @@ public final class DockerRuntime implements ContainerRuntime {
             DockerSettings settings,
             InjectedEnvironment injected,
             ContainerNeeds needs,
+            LogLosses losses,
             Consumer<AgentEvent> events) {
         this.client = client;
         this.needs = needs;
@@ -104,7 +106,7 @@ public final class DockerRuntime implements ContainerRuntime {
         ContainerEngineKind kind = ContainerEngineKind.of(client);
         calls = new DockerCalls(client, settings);
         streams = new DockerStreams(client, calls.isSupported() ? calls : null);
-        firelens = new DockerFirelens(client, settings, info, needs, streams);
+        firelens = new DockerFirelens(client, settings, info, needs, streams, losses);
         creator = new ContainerCreator(
                 client,
                 settings,
@@ -139,7 +141,7 @@ public final class DockerRuntime implements ContainerRuntime {
      */
     public static DockerRuntime connect(
             DockerSettings settings, InjectedEnvironment injected, Consumer<AgentEvent> events) {
-        return connect(settings, injected, ContainerNeeds.NONE, events);
+        return connect(settings, injected, ContainerNeeds.NONE, new LogLosses(), events);
     }
 
     /**
@@ -150,8 +152,12 @@ public final class DockerRuntime implements ContainerRuntime {
      * @throws IllegalStateException if no engine answers
      */
     public static DockerRuntime connect(
-            DockerSettings settings, InjectedEnvironment injected, ContainerNeeds needs, Consumer<AgentEvent> events) {
-        return connect(DockerConnection.open(), settings, injected, needs, events);
+            DockerSettings settings,
+            InjectedEnvironment injected,
+            ContainerNeeds needs,
+            LogLosses losses,
+            Consumer<AgentEvent> events) {
+        return connect(DockerConnection.open(), settings, injected, needs, losses, events);
     }
 
     static DockerRuntime connect(
@@ -159,10 +165,11 @@ public final class DockerRuntime implements ContainerRuntime {
             DockerSettings settings,
             InjectedEnvironment injected,
             ContainerNeeds needs,
+            LogLosses losses,
             Consumer<AgentEvent> events) {
         try {
             client.pingCmd().exec();
-            return new DockerRuntime(client, settings, injected, needs, events);
+            return new DockerRuntime(client, settings, injected, needs, losses, events);
         } catch (RuntimeException noAnswer) {
             DockerConnection.closeQuietly(client);
             throw new IllegalStateException(

@@ -53,15 +53,13 @@ final class ForwardBatch {
 
     /** Adds one of the container engine's records: a line, or a part of one. */
     void accept(Chunk chunk) {
+        String bytes = chunk.followsGap() ? emitGap(chunk) : chunk.bytes();
         latest.put(chunk.output(), chunk);
         StringBuilder line = partialLines
                 .computeIfAbsent(chunk.output(), _ -> new StringBuilder())
-                .append(chunk.bytes());
-        boolean complete = chunk.bytes().endsWith("\n");
-        if (complete) {
+                .append(bytes);
+        if (bytes.endsWith("\n")) {
             line.setLength(line.length() - 1);
-        }
-        if (complete) {
             emit(chunk, line);
         } else if (line.length() >= MAX_LINE_BYTES) {
             int cut = Utf8.wholeLength(line.toString().getBytes(StandardCharsets.ISO_8859_1));
@@ -72,7 +70,15 @@ final class ForwardBatch {
         }
     }
 
-    /** Completes the last lines, as the container has exited. */
+    /** Gives the notice of a gap a record of its own, and returns the output after it. */
+    private String emitGap(Chunk chunk) {
+        finish();
+        int end = chunk.bytes().indexOf('\n', 1);
+        write(chunk, chunk.bytes().substring(1, end));
+        return chunk.bytes().substring(end + 1);
+    }
+
+    /** Completes the last lines, whose rest will not come. */
     void finish() {
         latest.forEach((output, chunk) -> {
             StringBuilder line = partialLines.get(output);
@@ -83,6 +89,12 @@ final class ForwardBatch {
     }
 
     private void emit(Chunk last, StringBuilder line) {
+        write(last, line.toString());
+        partialLines.put(last.output(), new StringBuilder());
+        positions.put(last.output(), last.end());
+    }
+
+    private void write(Chunk last, String line) {
         messages.write(ARRAY_OF_2);
         messages.writeBytes(ByteBuffer.allocate(Short.BYTES + 2 * Integer.BYTES)
                 .putShort(EVENT_TIME)
@@ -93,9 +105,7 @@ final class ForwardBatch {
         field("container_id", origin.containerId());
         field("container_name", origin.containerName());
         field("source", last.output().name().toLowerCase(Locale.ROOT));
-        field("log", new String(line.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
-        partialLines.put(last.output(), new StringBuilder());
-        positions.put(last.output(), last.end());
+        field("log", new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
     }
 
     private void field(String name, String value) {

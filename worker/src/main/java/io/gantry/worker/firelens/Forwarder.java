@@ -3,6 +3,7 @@ package io.gantry.worker.firelens;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.worker.runtime.ContainerStreams;
+import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.StreamPeer.Output;
 import java.io.IOException;
@@ -23,6 +24,7 @@ final class Forwarder {
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
 
     private final ContainerStreams streams;
+    private final LogLosses losses;
     private final ForwardBatch.Origin origin;
     private final Path socket;
     private final Path checkpoint;
@@ -37,7 +39,13 @@ final class Forwarder {
     }
 
     Forwarder(
-            ContainerStreams streams, ForwardBatch.Origin origin, Path socket, Path checkpoint, boolean acknowledged) {
+            ContainerStreams streams,
+            LogLosses losses,
+            ForwardBatch.Origin origin,
+            Path socket,
+            Path checkpoint,
+            boolean acknowledged) {
+        this.losses = losses;
         this.acknowledged = acknowledged;
         this.streams = streams;
         this.origin = origin;
@@ -72,11 +80,15 @@ final class Forwarder {
         }
     }
 
-    private static void fill(ForwardBatch batch, OutputReader reader) throws IOException, InterruptedException {
+    private void fill(ForwardBatch batch, OutputReader reader) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + BATCH_INTERVAL.toNanos();
         while (!reader.ended() && batch.size() < MAX_BATCH_BYTES && System.nanoTime() - deadline < 0) {
             OutputReader.Chunk chunk = reader.poll(Duration.ofNanos(deadline - System.nanoTime()));
             if (chunk != null) {
+                if (chunk.followsGap()) {
+                    log.atWarn().addKeyValue("tag", origin.tag()).log("output deleted before it was forwarded");
+                    losses.gaps().increment();
+                }
                 batch.accept(chunk);
             }
         }

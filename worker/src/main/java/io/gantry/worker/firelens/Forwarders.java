@@ -2,6 +2,7 @@ package io.gantry.worker.firelens;
 
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerStreams;
+import io.gantry.worker.runtime.LogLosses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,10 @@ public final class Forwarders {
 
     private final Map<ContainerKey, Thread> threads = new ConcurrentHashMap<>();
     private final ContainerStreams streams;
+    private final LogLosses losses;
 
-    public Forwarders(ContainerStreams streams) {
+    public Forwarders(ContainerStreams streams, LogLosses losses) {
+        this.losses = losses;
         this.streams = streams;
     }
 
@@ -29,8 +32,8 @@ public final class Forwarders {
             ContainerKey key, RouterDirectory directory, String containerId, String engineName, boolean acknowledged) {
         var origin = new ForwardBatch.Origin(
                 RouterConfig.tag(key.containerName(), directory.taskId()), containerId, engineName);
-        var forwarder =
-                new Forwarder(streams, origin, directory.socket(), directory.checkpoint(containerId), acknowledged);
+        var forwarder = new Forwarder(
+                streams, losses, origin, directory.socket(), directory.checkpoint(containerId), acknowledged);
         threads.compute(
                 key, (_, previous) -> Thread.ofVirtual().name("firelens").start(() -> runAfter(previous, forwarder)));
     }

@@ -15,6 +15,7 @@ import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.LogLosses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +74,7 @@ final class BrokenContainerEngineTest {
                 new DockerSettings("me", "demo", PullBehavior.DEFAULT),
                 InjectedEnvironment.NONE,
                 ContainerNeeds.NONE,
+                new LogLosses(),
                 events::add);
         runtime().adopt();
         await(() -> engine().listeners() == 1);

@@ -32,7 +32,7 @@ public final class MetricsText {
     public static String ofWorker(LogLosses logLosses) {
         String gaps = "gantry_worker_log_gaps_total";
         String events = "gantry_worker_log_events_dropped_total";
-        return header(gaps, "Stretches of output that were deleted before the awslogs driver read them.")
+        return header(gaps, "Stretches of output that were deleted before the awslogs or FireLens driver read them.")
                 + (gaps + ' ' + logLosses.gaps().sum() + '\n')
                 + header(events, "Log events that the awslogs driver dropped.")
                 + (events + ' ' + logLosses.events().sum() + '\n');
