@@ -107,7 +107,9 @@ class MemberRemovalTest {
             assertThat(files(1))
                     .filteredOn(blob -> others(1).stream()
                             .anyMatch(node -> Files.exists(blobs(node).resolve(blob.getFileName()))))
-                    .hasSizeGreaterThanOrEqualTo(blobs);
+                    .hasSizeGreaterThanOrEqualTo(blobs)
+                    .filteredOn(blob -> !blob.getFileName().toString().startsWith("audit-"))
+                    .hasSize(4);
         }
     }
 
