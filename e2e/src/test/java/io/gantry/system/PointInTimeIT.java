@@ -215,6 +215,40 @@ final class PointInTimeIT {
 
     @Test
     @Order(2)
+    void aDrainAndADeletionArchiveTheLastCommitsFirst() throws Exception {
+        db.create(
+                "alone",
+                "postgres",
+                r -> r.tags(tag -> tag.key("gantry:standby").value("off")));
+        String resource = db.await("alone", "available").dbiResourceId();
+        assertThat(sql("alone", TABLE)).isEmpty();
+        String worker = db.worker(db.primary("alone"));
+        awaitRestorable("alone", Instant.now());
+
+        Instant beforeDrain = Instant.now();
+        db.gantry("drain", worker);
+        Databases.SLOW.until("it has stopped", () -> db.containers("alone").isEmpty());
+        assertThat(db.describe("alone").latestRestorableTime()).isAfter(beforeDrain);
+        db.gantry("drain", worker, "--wait");
+        db.gantry("drain", worker, "--undo");
+        db.await("alone", "available");
+
+        assertThat(sql("alone", "INSERT INTO t SELECT FROM generate_series(1, 100)"))
+                .isEmpty();
+        db.rds.deleteDBInstance(
+                r -> r.dbInstanceIdentifier("alone").skipFinalSnapshot(true).deleteAutomatedBackups(false));
+        db.awaitGone("alone");
+        db.rds.restoreDBInstanceToPointInTime(r -> r.sourceDbiResourceId(resource)
+                .targetDBInstanceIdentifier("restored")
+                .publiclyAccessible(false)
+                .useLatestRestorableTime(true));
+        db.await("restored", "available");
+        assertThat(sql("restored", "SELECT count(*) FROM t")).isEqualTo("100");
+        db.delete("restored");
+    }
+
+    @Test
+    @Order(2)
     void damagedWalFailsTheRestore() throws Exception {
         create("damaged", false);
         Instant intact = Instant.now();

@@ -53,10 +53,11 @@ final class EngineServices {
             all.add("ec2InstanceId != " + host.instanceId());
         } else if (host != null
                 && member.number() == roles.primary()
-                && ServerDrains.awaitsStandby(view)
+                && (ServerDrains.awaitsStandby(view)
+                        || (ServerDrains.wouldMoveWal(view) && !ServerDrains.movesWal(view)))
                 && task != null
                 && task.wanted()) {
-            // With no other place, a drain leaves the primary running until it has handed over.
+            // With no other place, a drain leaves the primary running until it has handed over or archived its WAL.
             all.add("ec2InstanceId == " + host.instanceId());
         }
         return all;

@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerCopy;
@@ -44,6 +45,19 @@ public record ServerDrains(List<ServerOwner> owners) {
                         || (server.status().servedEpoch() > 0 && server.status().fault() == null);
             case WAIT, START_EMPTY -> false;
         };
+    }
+
+    /** Whether a drain would stop the primary and move a volume with WAL that may not be archived yet. */
+    static boolean wouldMoveWal(ServerView view) {
+        return view.spec().version().engine() == Engine.POSTGRES
+                && !view.spec().holdsQueues()
+                && !view.primary().isShared()
+                && !awaitsStandby(view);
+    }
+
+    /** Whether such a drain has begun. The primary runs until the server's next provisioning. */
+    public static boolean movesWal(ServerView view) {
+        return wouldMoveWal(view) && isDraining(view.primary());
     }
 
     /** Whether the primary must leave its worker, and the standby need not. */

@@ -106,7 +106,7 @@ public final class ArchiveController implements RegionLoop.Step {
                     archiver.finish(row, server, script);
                     succeeded = true;
                 } finally {
-                    finalArchives.ended(database.serverId(), task.id(), succeeded);
+                    finalArchives.ended(server, task.id(), succeeded);
                 }
                 return Duration.ZERO;
             });

@@ -6,6 +6,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.rds.core.Archive;
 import io.gantry.control.services.rds.core.ArchivePlan;
@@ -64,9 +65,11 @@ record Archiver(RegionLoop.Scope scope, WalStore store) {
         }
     }
 
-    /** Closes the engine to its users, and archives all that they have committed. */
+    /** Archives all that users have committed. They go on during a drain, which may not find another worker. */
     void finish(Resource<Database> row, ServerView server, EngineScript script) throws IOException {
-        callIfDefined(script, "close_to_users");
+        if (server.spec().intent().goal() != Intent.Goal.RUNNING) {
+            callIfDefined(script, "close_to_users");
+        }
         archive(row, server, script);
     }
 

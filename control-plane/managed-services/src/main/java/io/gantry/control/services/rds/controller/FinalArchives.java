@@ -7,13 +7,14 @@ import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.engines.plan.ServerDrains;
 import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.RdsState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Keeps a primary that is to stop running until its last WAL is archived. A new leader merely repeats that. */
+/** Keeps a primary that is to stop or move running until its last WAL is archived. A new leader merely repeats that. */
 public final class FinalArchives {
     private static final int MAX_ATTEMPTS = 3;
 
@@ -22,7 +23,11 @@ public final class FinalArchives {
     /** By server, the attempts for its primary's task. */
     private final Map<String, Attempts> servers = new ConcurrentHashMap<>();
 
-    private record Attempts(TaskId task, int left) {}
+    private record Attempts(TaskId task, Intent.Goal goal, int left) {
+        boolean areFor(TaskId otherTask, ServerView server) {
+            return task.equals(otherTask) && goal == server.spec().intent().goal();
+        }
+    }
 
     public FinalArchives(TaskCommands commands) {
         this.commands = commands;
@@ -32,12 +37,13 @@ public final class FinalArchives {
     public boolean isPending(ServerView server) {
         String id = server.spec().id();
         Task task = server.primary().task();
-        if (server.spec().intent().goal() == Intent.Goal.RUNNING || task == null || !task.wanted()) {
+        boolean stays = server.spec().intent().goal() == Intent.Goal.RUNNING && !ServerDrains.movesWal(server);
+        if (stays || task == null || !task.wanted()) {
             servers.remove(id);
             return false;
         }
         Attempts attempts = servers.get(id);
-        return (attempts == null || !attempts.task().equals(task.id()) || attempts.left() > 0)
+        return (attempts == null || !attempts.areFor(task.id(), server) || attempts.left() > 0)
                 && commands.isBound()
                 && isReachable(server)
                 && server.state().get(ArchiveState.ARCHIVES, id) != null
@@ -63,10 +69,10 @@ public final class FinalArchives {
     }
 
     /** Records an attempt. A store or an engine that stays down must not keep a server from stopping. */
-    void ended(String server, TaskId task, boolean succeeded) {
-        servers.compute(server, (_, old) -> {
-            int left = old == null || !old.task().equals(task) ? MAX_ATTEMPTS : old.left();
-            return new Attempts(task, succeeded ? 0 : left - 1);
+    void ended(ServerView server, TaskId task, boolean succeeded) {
+        servers.compute(server.spec().id(), (_, old) -> {
+            int left = old == null || !old.areFor(task, server) ? MAX_ATTEMPTS : old.left();
+            return new Attempts(task, server.spec().intent().goal(), succeeded ? 0 : left - 1);
         });
     }
 }
