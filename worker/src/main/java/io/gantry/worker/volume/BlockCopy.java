@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.linux.Syscalls.Extent;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,6 +99,9 @@ final class BlockCopy {
     /** The first copy is only a trial, so that a volume which is too large is not frozen in vain. */
     private void copyFrozen(Freeze freeze, Operations.Operation onComplete) throws IOException, InterruptedException {
         copyWithinLimitOf(freeze);
+        // The second copy skips the holes that the image gets meanwhile.
+        to.truncate(0);
+        to.write(ByteBuffer.allocate(1), from.size() - 1);
         freeze.during(() -> {
             copyWithinLimitOf(freeze);
             onComplete.run();

@@ -92,6 +92,9 @@ final class Jobs {
             return status;
         } catch (VolumeException full) {
             operations.cancel(status.id()::equals);
+            // The disk may have no room for the result.
+            Files.deleteIfExists(
+                    store.path(VolumeStore.COPIES).resolve(status.id()).resolve(VolumeStore.IMAGE));
             var failed = new JobStatus(status.id(), State.FAILED, null, 0, 0, full.getMessage());
             save(failed);
             return failed;
