@@ -99,7 +99,7 @@ public final class AutomaticSnapshots {
         }
         return volumes.stream()
                 .filter(each -> overdueMillis(state, each.row(), nowMillis) >= 0)
-                .filter(each -> needsSnapshot(state, hosts, worker, each))
+                .filter(each -> needsSnapshot(state, hosts, worker, each, nowMillis))
                 .map(Reported::row)
                 .max(Comparator.comparingLong(row -> overdueMillis(state, row, nowMillis)))
                 .map(row -> new Start(Snapshots.newId(random), row.id(), latestId(state, row.id()), nowMillis));
@@ -124,7 +124,8 @@ public final class AutomaticSnapshots {
         return Math.abs(nowMillis - row.model().spec().startTime().toEpochMilli());
     }
 
-    private static boolean needsSnapshot(View view, VolumeHosts hosts, WorkerId worker, Reported reported) {
+    private static boolean needsSnapshot(
+            View view, VolumeHosts hosts, WorkerId worker, Reported reported, long nowMillis) {
         EbsVolume volume = reported.row().model();
         if (volume.data().status() != EbsVolume.Status.READY
                 || EbsState.snapshotsOf(view, reported.row().id())
@@ -138,7 +139,7 @@ public final class AutomaticSnapshots {
                 // A drain takes a snapshot of its own. The next task of a deployment would wait for the copy.
                 ? !Snapshots.isSaved(view, volume)
                         && !hosts.isDraining(view, worker)
-                        && view.nowMillis() - volume.use().sinceMillis() >= MIN_DETACHED_MILLIS
+                        && Math.abs(nowMillis - volume.use().sinceMillis()) >= MIN_DETACHED_MILLIS
                 : !attachment.deleteOnTermination() || (service != null && hosts.keepsVolumes(view, service));
     }
 
