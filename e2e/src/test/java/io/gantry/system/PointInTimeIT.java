@@ -225,6 +225,7 @@ final class PointInTimeIT {
         String worker = db.worker(db.primary("alone"));
         awaitRestorable("alone", Instant.now());
 
+        assertThat(sql("alone", "INSERT INTO t DEFAULT VALUES")).isEmpty();
         Instant beforeDrain = Instant.now();
         db.gantry("drain", worker);
         Databases.SLOW.until("it has stopped", () -> db.containers("alone").isEmpty());
@@ -243,7 +244,7 @@ final class PointInTimeIT {
                 .publiclyAccessible(false)
                 .useLatestRestorableTime(true));
         db.await("restored", "available");
-        assertThat(sql("restored", "SELECT count(*) FROM t")).isEqualTo("100");
+        assertThat(sql("restored", "SELECT count(*) FROM t")).isEqualTo("101");
         db.delete("restored");
     }
 

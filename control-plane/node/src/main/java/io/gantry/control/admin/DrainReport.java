@@ -76,7 +76,7 @@ public record DrainReport(ServerDrains servers, RandomGenerator random) {
                     item.region(),
                     nameOf(Check.present(service, "service"), members),
                     handover,
-                    !handover.equals(ServerDrains.HANDS_OVER));
+                    ServerDrains.isBlocked(handover));
         }
         String name = switch (item.kind()) {
             case SERVICE, DAEMON -> nameOf(Check.present(service, "service"), members);

@@ -213,6 +213,40 @@ final class SmallStandbyTest {
     }
 
     @Test
+    void theSnapshotOfANewStandbyIsPreferredToAnOlderStandby() {
+        addWorkers(2, 100);
+        create(_ -> {});
+        FakeVolumeWorker first = workerOf(server().primary());
+        first.disk.replaceAll((_, _) -> "newer");
+        workerOf(server().standby()).crash();
+        pass(90);
+
+        first.crash();
+        ecs.deregisterContainerInstance(
+                r -> r.containerInstance(first.id.toString()).force(true));
+        pass(30);
+        addWorkers(1, 100);
+        pass(60);
+
+        assertThat(workers.getLast().disk.values()).singleElement().asString().startsWith("newer");
+    }
+
+    @Test
+    void aDrainMovesAPostgresWithoutAStandby() {
+        addWorkers(2, 100);
+        create(r -> r.engine("postgres")
+                .tags(Tag.builder().key("gantry:standby").value("off").build()));
+        FakeVolumeWorker first = workerOf(server().primary());
+
+        ecs.updateContainerInstancesState(
+                r -> r.containerInstances(first.id.toString()).status("DRAINING"));
+        pass(120);
+
+        assertThat(workerOf(server().primary())).isNotSameAs(first);
+        assertThat(database().dbInstanceStatus()).isEqualTo("available");
+    }
+
+    @Test
     void anEngineHasTimeToRestartBeforeItsStandbyTakesOver() {
         addWorkers(2, 100);
         create(_ -> {});

@@ -1,6 +1,7 @@
 package io.gantry.control.services.engines.plan;
 
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Roles;
@@ -16,6 +17,7 @@ import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 
 /** Describes the service of a server's member, and where it may run. */
 final class EngineServices {
+    private static final String PIN = "ec2InstanceId == ";
 
     private EngineServices() {}
 
@@ -38,6 +40,14 @@ final class EngineServices {
                 .build();
     }
 
+    /** Whether a member's service admits only its present worker. */
+    static boolean isPinned(ServerCopy member) {
+        Service service = member.service();
+        return service != null
+                && service.spec().placementConstraints().stream()
+                        .anyMatch(each -> each.expression().contains(PIN));
+    }
+
     private static List<String> constraints(ServerView view, ServerCopy member) {
         var all = new ArrayList<>(List.of("attribute:%s == enforced".formatted(VpcNetwork.MODE_ATTRIBUTE)));
         String architecture = Objects.requireNonNullElse(
@@ -58,7 +68,7 @@ final class EngineServices {
                 && task != null
                 && task.wanted()) {
             // With no other place, a drain leaves the primary running until it has handed over or archived its WAL.
-            all.add("ec2InstanceId == " + host.instanceId());
+            all.add(PIN + host.instanceId());
         }
         return all;
     }

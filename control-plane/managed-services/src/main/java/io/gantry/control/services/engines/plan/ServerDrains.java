@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Describes and simulates what a drain does to servers. */
 public record ServerDrains(List<ServerOwner> owners) {
 
-    public static final String HANDS_OVER = "hands over to its standby.";
+    private static final String HANDS_OVER = "hands over to its standby.";
+    private static final String ARCHIVES = "archives its WAL.";
 
     /** Whether a member's data is on a draining worker. */
     static boolean isDraining(ServerCopy member) {
@@ -94,11 +95,14 @@ public record ServerDrains(List<ServerOwner> owners) {
                 : (view.spec().isCache() ? "a replica of " : "the standby of ") + name;
     }
 
-    /** What a running primary with a standby waits for, as a sentence without its subject; null for other members. */
+    /** What a running primary waits for, as a sentence without its subject; null for other members. */
     public static @Nullable String handoverStatus(ServerView view, ServiceKey member) {
         Task task = view.primary().task();
-        if (!awaitsStandby(view) || !view.primary().key().equals(member) || task == null || !task.wanted()) {
+        if (!view.primary().key().equals(member) || task == null || !task.wanted()) {
             return null;
+        }
+        if (!awaitsStandby(view)) {
+            return movesWal(view) && EngineServices.isPinned(view.primary()) ? ARCHIVES : null;
         }
         if (isDraining(view.standby())) {
             return "waits for its standby to leave a draining worker.";
@@ -109,6 +113,11 @@ public record ServerDrains(List<ServerOwner> owners) {
                                 + Objects.toString(
                                         view.standby().obstacle(), Objects.toString(StandbySeeds.obstacle(view), "")))
                         .strip();
+    }
+
+    /** Whether a {@link #handoverStatus} may need the operator. */
+    public static boolean isBlocked(String status) {
+        return !status.equals(HANDS_OVER) && !status.equals(ARCHIVES);
     }
 
     /** The commands of the controller if every standby that runs is in sync, for a dry run. */

@@ -46,6 +46,12 @@ final class StandbySeeds {
                 && volume.data().source() == null;
     }
 
+    /** Whether the standby has its snapshot, and waits for a worker. */
+    static boolean isReady(ServerView view) {
+        EbsVolume volume = view.standby().volume();
+        return volume != null && view.standby().isEmpty() && volume.data().source() != null;
+    }
+
     /** Whether the standby's data can never follow the primary, so that it needs a new volume. */
     static boolean isUseless(ServerView view, Observation seen) {
         return areUsed(view) && (seen.standby().is("outdated") || seen.standby().lacksData());
@@ -58,7 +64,7 @@ final class StandbySeeds {
         if (snapshot == null) {
             boolean serves = view.server().roles().replication() != Roles.Replication.UNVERIFIED
                     && view.spec().intent().goal() == Intent.Goal.RUNNING
-                    && view.server().status().fault() == null
+                    && isPrimaryUp(view)
                     && !view.primary().isLost(Long.MAX_VALUE);
             return serves
                     ? Optional.of(new Snapshots.Start(
@@ -77,13 +83,17 @@ final class StandbySeeds {
                         row.withModel(EbsVolume.of(row.model().spec(), seed))));
     }
 
+    private static boolean isPrimaryUp(ServerView view) {
+        String fault = view.server().status().fault();
+        return fault == null || fault.equals(ServerView.INCOMPATIBLE);
+    }
+
     /** Deletes the snapshot of a standby a while after it has failed, so that another one starts. */
     static Optional<Command> expiry(ServerView view, long nowMillis) {
         Resource<EbsSnapshot> snapshot = find(view);
         boolean isDue = snapshot != null
-                && !snapshot.model().pending()
-                && !snapshot.model().completed()
-                && nowMillis - snapshot.createdAtMillis() >= RETRY_MILLIS;
+                && snapshot.model().failed()
+                && nowMillis - snapshot.model().spec().completionTime().toEpochMilli() >= RETRY_MILLIS;
         return Optional.ofNullable(snapshot).filter(_ -> isDue).map(row -> new Snapshots.Delete(row.id()));
     }
 
@@ -106,6 +116,9 @@ final class StandbySeeds {
         String failure = snapshot == null ? null : snapshot.model().spec().stateMessage();
         if (!isAwaited(view, view.standby())) {
             return null;
+        }
+        if (snapshot == null && !isPrimaryUp(view)) {
+            return "It waits until the primary serves.";
         }
         return failure == null
                 ? "It waits for a snapshot of the primary."

@@ -107,7 +107,8 @@ public final class Supervision {
         Roles next;
         boolean rescues = forced && view.primary().isLost(0);
         Optional<ServerCopy> former = view.primary().isLost(0)
-                        && (!view.hasStandbyCopy() || seen.standby().lacksData())
+                        && (!(view.hasStandbyCopy() || StandbySeeds.isReady(view))
+                                || seen.standby().lacksData())
                 ? ServerCopy.formerStandby(view.state(), spec.id(), roles)
                 : Optional.empty();
         if (former.isPresent()) {

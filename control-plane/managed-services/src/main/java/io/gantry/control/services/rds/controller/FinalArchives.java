@@ -8,6 +8,7 @@ import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.Roles;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.plan.ServerDrains;
+import io.gantry.control.services.rds.core.Archive;
 import io.gantry.control.services.rds.core.ArchiveState;
 import io.gantry.control.services.rds.core.Database;
 import io.gantry.control.services.rds.core.RdsState;
@@ -43,10 +44,12 @@ public final class FinalArchives {
             return false;
         }
         Attempts attempts = servers.get(id);
+        Archive archive = server.state().get(ArchiveState.ARCHIVES, id);
         return (attempts == null || !attempts.areFor(task.id(), server) || attempts.left() > 0)
                 && commands.isBound()
                 && isReachable(server)
-                && server.state().get(ArchiveState.ARCHIVES, id) != null
+                && archive != null
+                && !archive.unverified()
                 && RdsState.DATABASES
                         .list(server.state(), "")
                         .anyMatch(row -> row.model().serverId().equals(id) && keepsArchive(server, row.model()));
