@@ -142,7 +142,7 @@ final class MasterUserIT {
 
     @Test
     void mysqlHasTheDefaultsOfRdsAndTakesAnAuthenticationPolicy() throws Exception {
-        String plugins = "SELECT plugin FROM mysql.user WHERE host = '%' ORDER BY user";
+        String plugins = "SELECT plugin FROM mysql.user WHERE host = '%' AND user <> 'rdsrepladmin' ORDER BY user";
         String create = "CREATE USER %1$s IDENTIFIED BY '" + PASSWORD + "'; GRANT SELECT ON shop.* TO %1$s;";
         Member old = containers.primary("mysql:8.0");
         assertThat(old.sql("SELECT @@sql_mode; " + plugins)).isEqualTo("NO_ENGINE_SUBSTITUTION\nmysql_native_password");

@@ -116,6 +116,27 @@ final class MysqlReplicationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"mariadb", "mysql"})
+    void aChangeOfAnAccountDoesNotLockOutTheStandbyOrTheSupervisor(String name) throws Exception {
+        startInSync(name);
+        first.tell("start=again", "password_id=2");
+        second.tell("start=again").awaitConfigured();
+        first.awaitConfigured();
+
+        first.tell("parameters=max_connections=10").awaitConfigured();
+        cutOff(first, second, "add");
+        first.run("""
+                export MYSQL_PWD=%s
+                setsid -f %s -h 127.0.0.1 -u app -e 'CREATE USER other' &>/dev/null
+                sleep 2
+                for n in {1..12}; do setsid -f %2$s -h 127.0.0.1 -u app -e 'DO 0' &>/dev/null; done
+                """.formatted(EngineContainers.PASSWORD, engine));
+        first.tell("synchronous=false").awaitConfigured();
+
+        assertThat(first.sql("INSERT INTO t VALUES (2, NULL); " + ROWS)).isEqualTo("1,2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mariadb", "mysql"})
     void aFormerPrimaryFollowsAfterAQuietHandoverAndNoPasswordIsLogged(String name) throws Exception {
         startInSync(name);
         first.tell("password_id=2").awaitConfigured();

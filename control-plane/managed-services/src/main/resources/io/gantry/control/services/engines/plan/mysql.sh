@@ -188,7 +188,9 @@ set_master_password() {
     # MariaDB logs only this form without the password.
     statement="SET PASSWORD FOR '$username'@'%' = PASSWORD($quoted)"
     if [ $server = mysqld ]; then statement="ALTER USER '$username'@'%' IDENTIFIED BY $quoted"; fi
-    [ "$(stored password)" = "id$password_id" ] || replicated_sql 2>/dev/null <<END
+    if [ "$(stored password)" = "id$password_id" ]; then return; fi
+    # While this waits for the standby, nobody can log in, and neither can the standby.
+    { [ "$synchronous" = false ] || is_streaming once; } && replicated_sql 2>/dev/null <<END
 $statement;
 FLUSH LOCAL PRIVILEGES;
 REPLACE INTO mysql.rds_state VALUES ('password', 'id$password_id');
@@ -221,10 +223,15 @@ maintain() {
     fi
 }
 
-# The server's errors, such as too many connections, are answers too. The client's begin with 2.
+# The server's errors are answers too. The client's begin with 2.
+# A change of an account that waits for a lost standby blocks all logins, which then use up the connections. Only
+# a restart ends that. So "too many connections" is an answer only while the probes find that commits succeed.
 answers() {
-    local complaint
-    complaint=$(connect_limit=2 sql -e 'DO 0' 2>&1) || [[ $complaint =~ ERROR\ [13-9] ]]
+    local complaint text
+    if complaint=$(time_limit=5 connect_limit=2 sql -e 'DO 0' 2>&1); then return; fi
+    read_file "$run/commits"
+    read_uptime
+    [[ $complaint =~ ERROR\ [13-9] ]] && { [[ $complaint != *'ERROR 1040'* ]] || ((uptime - ${text:-0} <= 30)); }
 }
 
 report() {
@@ -235,6 +242,12 @@ report() {
     elif [ ! -f "$standby_signal" ] &&
         query "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%' AND user <> '$standby_user';"; then
         say ready=true "$rows"
-        if [ "$has_standby" = true ] && is_streaming; then say streaming=true "synchronized=$synchronous"; fi
+        if [ "$has_standby" = true ] && is_streaming; then
+            say streaming=true "synchronized=$synchronous"
+        elif [[ $synchronous = true || ! -f $run/configured ]]; then
+            return
+        fi
+        read_uptime
+        echo "$uptime" 1<>"$run/commits"
     fi
 }
