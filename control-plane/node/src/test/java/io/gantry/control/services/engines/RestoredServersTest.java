@@ -21,6 +21,7 @@ import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.engines.core.Verification;
 import io.gantry.control.services.rds.core.DatabaseLifecycle;
+import io.gantry.control.services.route53.core.ServiceName;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
@@ -384,6 +386,38 @@ final class RestoredServersTest {
         restore(backup);
 
         assertThat(StoreLifecycle.serving(node.log.state(), id)).isNull();
+    }
+
+    @Test
+    void aCacheHasNoAddressWhileASilentWorkerMayHaveItsSuccessor() {
+        deleteDatabase();
+        node.client(ElastiCacheClient.builder())
+                .createCacheCluster(r -> r.cacheClusterId("sessions")
+                        .engine("redis")
+                        .cacheNodeType("cache.t4g.micro")
+                        .numCacheNodes(1));
+        pass();
+        State state = node.log.state();
+        var cache =
+                new ServerView(state, new CacheState().specs(state).findFirst().orElseThrow());
+        Supplier<String> address = () -> ServiceName.TYPE
+                .find(node.log.state(), cache.spec().id())
+                .model()
+                .address();
+        String before = address.get();
+        assertThat(before).isNotNull();
+
+        first.disconnect();
+        second.disconnect();
+        node = node.restoredFrom(state);
+        node.probes = this::probe;
+        node.time.advance(Duration.ofSeconds(5));
+        hostOf(cache.primary()).connectTo(node);
+        node.time.advance(Duration.ofSeconds(30));
+        assertThat(address.get()).isNull();
+
+        pass();
+        assertThat(address.get()).isEqualTo(before);
     }
 
     @Test

@@ -68,7 +68,7 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain, ReplicaApi repl
                     .ipDiscovery("ipv4")
                     .build();
             var cache = new Cache(
-                    "cache-"
+                    EngineState.CACHE_PREFIX
                             + ServerRequests.randomText(context.node().random(), 26)
                                     .toLowerCase(Locale.ROOT),
                     defaults,

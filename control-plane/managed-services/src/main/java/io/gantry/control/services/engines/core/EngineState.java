@@ -11,6 +11,7 @@ import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.route53.core.ServiceName;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.TreeMap;
 /** Declares the rows that RDS and ElastiCache share. Their APIs replace the error codes with their own. */
 public final class EngineState {
     public static final String DUPLICATE = "AlreadyExists";
+
+    /** Begins the id of a cache's server, and so those of its names. */
+    public static final String CACHE_PREFIX = "cache-";
 
     /** A DB or cache subnet group. */
     public record SubnetGroup(String description, String vpcId, List<String> subnets) {}
@@ -36,7 +40,7 @@ public final class EngineState {
         }
     }
 
-    /** Makes the roles of all servers unverified. */
+    /** Makes the roles of all servers unverified, and withdraws the addresses of caches. */
     public record DistrustRoles() implements Command {}
 
     public static final ResourceType<Server> SERVERS = ResourceType.of(
@@ -68,6 +72,13 @@ public final class EngineState {
                 .filter(row -> row.model().roles().replication() != Roles.Replication.UNVERIFIED)
                 .toList()
                 .forEach(row -> SERVERS.put(tx, unverified(row)));
+        ServiceName.TYPE
+                .list(tx, CACHE_PREFIX)
+                .toList()
+                .forEach(row -> ServiceName.TYPE.put(
+                        tx,
+                        row.withModel(
+                                new ServiceName(row.model().names(), row.model().vpcId(), null, null))));
         return Reply.DONE;
     }
 

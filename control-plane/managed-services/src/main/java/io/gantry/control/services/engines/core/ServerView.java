@@ -122,9 +122,13 @@ public record ServerView(State state, ServerSpec spec) {
                 .toList();
     }
 
-    /** Clients get no address while the server could still be initialized again. */
+    /**
+     * Clients get no address while the server could still be initialized again. Nor do those of a cache whose primary
+     * may have been replaced, because no standby fences it.
+     */
     public @Nullable String address() {
-        return server().initialized() ? primary().address() : null;
+        boolean mayBeStale = spec.isCache() && server().roles().replication() == Roles.Replication.UNVERIFIED;
+        return server().initialized() && !mayBeStale ? primary().address() : null;
     }
 
     /** The address of its reader names. */

@@ -51,16 +51,17 @@ public record Verification(ServerView view, Observation seen) {
 
     /**
      * A worker that may have a newer member. There is none while the primary has its data and no newer stamp, unless
-     * the standby that could have replaced it is gone.
+     * the standby that could have replaced it is gone. But a cache can have started empty on any worker, which is
+     * awaited until it is lost.
      */
     public Optional<Worker> awaitedWorker() {
-        return !accepted(roles().primary()).isEmpty()
-                        && !hasNewerStamp()
-                        && (roles().standby() == 0 || !view.standby().isLost(0))
-                ? Optional.empty()
-                : UnverifiedWorker.awaited(view.state())
-                        .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES))
-                        .findFirst();
+        boolean looksCurrent = !accepted(roles().primary()).isEmpty()
+                && !hasNewerStamp()
+                && (roles().standby() == 0 || !view.standby().isLost(0));
+        return UnverifiedWorker.awaited(view.state())
+                .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES))
+                .filter(worker -> !looksCurrent || (view.spec().isCache() && !worker.lost()))
+                .findFirst();
     }
 
     /** A member that has data, and has not answered. */
