@@ -2,6 +2,7 @@ package io.gantry.control.services.engines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.model.FileSystemKey;
 import io.gantry.control.TestNode;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -51,7 +52,8 @@ public final class HiddenDatabase {
         RdsClient rds = node.client(RdsClient.builder());
         ecs.createCluster(r -> r.clusterName("default"));
         node.client(CloudWatchLogsClient.builder()).createLogGroup(r -> r.logGroupName(FakeStackWorker.LOG_GROUP));
-        var _ = new FakeStackWorker(node, ENGINE_HOST);
+        // With EFS, it would get some of the backup jobs that a test expects on its own worker.
+        var _ = new FakeStackWorker(node, ENGINE_HOST, FileSystemKey.CAPABILITY);
         node.time.advance(Duration.ofSeconds(5));
         server = rds.createDBInstance(r -> r.dbInstanceIdentifier(NAME)
                         .engine("postgres")

@@ -52,7 +52,7 @@ public final class FakeStackWorker implements Outbound {
         this(node, Map.of());
     }
 
-    public FakeStackWorker(TestNode node, Map<String, String> moreAttributes) {
+    public FakeStackWorker(TestNode node, Map<String, String> moreAttributes, String... withoutAttributes) {
         this.node = node;
         logs = node.client(CloudWatchLogsClient.builder());
         var id = new WorkerId(7, 1);
@@ -81,6 +81,7 @@ public final class FakeStackWorker implements Outbound {
                         "ecs.capability.secrets.asm.environment-variables")
                 .forEach(name -> attributes.put(name, ""));
         attributes.putAll(moreAttributes);
+        List.of(withoutAttributes).forEach(attributes::remove);
         node.submit(new InstanceCommand.RegisterWorker(
                 id,
                 false,
