@@ -215,6 +215,7 @@ final class PointInTimeIT {
 
     @Test
     @Order(2)
+    @SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
     void aDrainAndADeletionArchiveTheLastCommitsFirst() throws Exception {
         db.create(
                 "alone",
