@@ -9,6 +9,8 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.engines.EnginesModule;
 import io.gantry.control.services.engines.controller.Prober;
+import io.gantry.simulator.check.Invariant;
+import io.gantry.simulator.check.Step;
 import io.gantry.simulator.engine.Engines;
 import io.gantry.simulator.engine.SimulatedProbes;
 import io.gantry.simulator.fault.FaultKind;
@@ -97,6 +99,16 @@ public final class ServerWorkload implements Workload {
         return number % 3 == 1
                 ? new UserCache(api, "cache" + number, 1 + random.nextInt(Math.min(3, workers)))
                 : new UserDatabase(api, "db" + number + "x", workers > 1 && random.nextInt(4) > 0);
+    }
+
+    @Override
+    public List<Invariant> invariants() {
+        return List.of(new Invariant() {
+            @Override
+            public void applied(Step step) {
+                writers.forEach(writer -> writer.observe(step.after()));
+            }
+        });
     }
 
     @Override

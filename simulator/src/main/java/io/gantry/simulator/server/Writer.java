@@ -95,15 +95,19 @@ final class Writer {
             Resource<ServiceName> name = ServiceName.TYPE.find(state, id);
             address = name == null ? null : name.model().address();
             published.add(address);
-            if (server instanceof UserCache) {
-                commits.excuseUnreachable(id, volume -> isReachable(state, volume));
-            }
+            observe(ClusterState.of(state));
         }
     }
 
-    private boolean isReachable(State state, DataVolume volume) {
-        return ClusterState.of(state)
-                .workers()
+    /** A worker can count as lost for less than the time between two writes. */
+    void observe(ClusterState state) {
+        if (serverId != null && server instanceof UserCache) {
+            commits.excuseUnreachable(serverId, volume -> isReachable(state, volume));
+        }
+    }
+
+    private boolean isReachable(ClusterState state, DataVolume volume) {
+        return state.workers()
                 .values()
                 .filter(worker -> !worker.lost())
                 .map(worker -> world.instance(worker.id()))

@@ -421,6 +421,54 @@ final class RestoredServersTest {
     }
 
     @Test
+    void noSnapshotIsTakenOfACopyThatMayHaveBeenReplaced() {
+        first.disconnect();
+        second.disconnect();
+        node = node.restoredFrom(backup);
+        node.probes = this::probe;
+        node.time.advance(Duration.ofSeconds(5));
+
+        assertThatThrownBy(() -> rds().createDBSnapshot(
+                                r -> r.dbInstanceIdentifier("shop").dbSnapshotIdentifier("early")))
+                .hasMessageContaining("which copy has the newest data");
+        assertThatThrownBy(() -> rds().deleteDBInstance(
+                                r -> r.dbInstanceIdentifier("shop").finalDBSnapshotIdentifier("last")))
+                .hasMessageContaining("There can be no final snapshot");
+
+        first.connectTo(node);
+        second.connectTo(node);
+        pass();
+        assertThat(rds().createDBSnapshot(r -> r.dbInstanceIdentifier("shop").dbSnapshotIdentifier("late"))
+                        .dbSnapshot()
+                        .status())
+                .isIn("creating", "available");
+    }
+
+    @Test
+    void aCacheKeepsItsDataWhileNoWorkerCouldStartItAnew() {
+        deleteDatabase();
+        node.client(ElastiCacheClient.builder())
+                .createCacheCluster(r -> r.cacheClusterId("sessions")
+                        .engine("redis")
+                        .cacheNodeType("cache.t4g.micro")
+                        .numCacheNodes(1));
+        pass();
+        Supplier<ServerCopy> primary = () -> new ServerView(
+                        node.log.state(),
+                        new CacheState().specs(node.log.state()).findFirst().orElseThrow())
+                .primary();
+        String volume = primary.get().volumeId();
+
+        first.disconnect();
+        second.disconnect();
+        pass();
+        pass();
+
+        assertThat(primary.get().worker().lost()).isTrue();
+        assertThat(primary.get().volumeId()).isEqualTo(volume);
+    }
+
+    @Test
     void aCacheThatWaitsForAReplicaNamesItsWorker() {
         deleteDatabase();
         ElastiCacheClient caches = node.client(ElastiCacheClient.builder());

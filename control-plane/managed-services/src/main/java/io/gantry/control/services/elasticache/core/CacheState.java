@@ -82,7 +82,7 @@ public final class CacheState implements ServerOwner {
     /** Whether a snapshot would have the cache's keys. */
     public static boolean hasData(ServerView server) {
         Server.Status status = server.server().status();
-        return server.server().initialized()
+        return server.snapshotObstacle() == null
                 && !status.applied().isEmpty()
                 && (status.fault() == null || status.fault().equals(ServerView.INCOMPATIBLE))
                 && !server.primary().isLost(Long.MAX_VALUE);

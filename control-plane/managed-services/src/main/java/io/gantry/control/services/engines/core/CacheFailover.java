@@ -72,7 +72,7 @@ public final class CacheFailover {
         if (hasRestoreFailed()) {
             return "The restored data was lost before the cache became available. Delete the cache, and restore it again.";
         }
-        if (isDataLost()) {
+        if (awaitedReplica().isPresent()) {
             return "The data of the primary is lost. The cache waits for a replica that has a copy. It starts empty once that replica's worker has been away for ten minutes, or is deregistered.";
         }
         return roles.replicas().stream()
@@ -144,6 +144,9 @@ public final class CacheFailover {
         if (best.isPresent()) {
             return roles.promoted(best.get());
         }
+        if (!hasWorker()) {
+            return roles;
+        }
         int member = roles.lastMember() + 1;
         return new Roles(
                 roles.epoch() + 1,
@@ -156,20 +159,22 @@ public final class CacheFailover {
                         .toList());
     }
 
-    /** Whether a replica may still turn out to have data. Giving one up helps only if some worker can run the cache. */
+    /** Whether a replica may still turn out to have data. */
     private boolean isAwaited(int member) {
         ServerCopy copy = view.member(member);
         Worker worker = copy.worker();
         if (report(member).is("ready") || (worker == null && !copy.isShared()) || copy.isLost(0)) {
             return false;
         }
-        return seen.downMillis() < MAX_REPLICA_WAIT_MILLIS
-                || (worker != null && worker.connected())
-                || ClusterState.of(view.state())
-                        .workers()
-                        .values()
-                        .noneMatch(
-                                other -> other.connected() && other.attributes().containsKey(InstanceHosts.VOLUMES));
+        return seen.downMillis() < MAX_REPLICA_WAIT_MILLIS || (worker != null && worker.connected()) || !hasWorker();
+    }
+
+    /** Giving up a member's data helps only if some worker can run the cache. */
+    private boolean hasWorker() {
+        return ClusterState.of(view.state())
+                .workers()
+                .values()
+                .anyMatch(worker -> worker.connected() && worker.attributes().containsKey(InstanceHosts.VOLUMES));
     }
 
     /** Gives each node a member that is not lost, and chooses the standby among them. */

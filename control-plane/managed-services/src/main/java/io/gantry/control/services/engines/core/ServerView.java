@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerView(State state, ServerSpec spec) {
     public static final String AVAILABLE = "available";
     public static final String STOPPED = "stopped";
+    public static final String FAILED = "failed";
     public static final String INCOMPATIBLE = "incompatible-parameters";
 
     /** Null before the leader has seen the spec, and after the deletion. */
@@ -64,6 +65,19 @@ public record ServerView(State state, ServerSpec spec) {
     public boolean isRestoring() {
         return spec.storage().snapshotId() != null
                 && server().status().applied().isEmpty();
+    }
+
+    /** Why a snapshot of the primary's volume might not have the server's data; null if it would. */
+    public @Nullable String snapshotObstacle() {
+        Server server = server();
+        if (row() == null || !server.initialized()) {
+            return "It has no data yet.";
+        }
+        if (server.roles().replication() == Roles.Replication.UNVERIFIED) {
+            return "The control plane was restored, and does not know yet which copy has the newest data."
+                    + (spec.intent().goal() == Intent.Goal.STOPPED ? " Start it first." : "");
+        }
+        return FAILED.equals(server.status().fault()) ? "It has failed." : null;
     }
 
     /** Whether a snapshot of the primary's volume has begun and not ended. */

@@ -260,16 +260,16 @@ public final class Supervision {
             fault = primary.is("ready") || !view.isApplied() ? null : "rebooting";
             message = advice.whileUnverified();
         } else if (advice.needsRestore()) {
-            fault = "failed";
+            fault = ServerView.FAILED;
             message = advice.forPrimary();
         } else if (cache != null && cache.hasRestoreFailed()) {
-            fault = "failed";
+            fault = ServerView.FAILED;
             message = cache.obstacle();
         } else if (seen.isFull()) {
             fault = "storage-full";
             message = "The volume is full. Allocate more storage.";
         } else if (!primary.text("failure").isEmpty() && !primary.is("empty")) {
-            fault = "failed";
+            fault = ServerView.FAILED;
             message = primary.text("failure");
         } else if (current && !primary.text("rejection").isEmpty()) {
             fault = ServerView.INCOMPATIBLE;

@@ -435,8 +435,10 @@ record DatabaseApi(
                             ? "Only the DB cluster has a final snapshot."
                             : "Specify either FinalDBSnapshotIdentifier or SkipFinalSnapshot.");
             String last = null;
-            if (!name.isEmpty()
-                    && DatabaseServers.of(context.state(), row).server().initialized()) {
+            ServerView server = name.isEmpty() ? null : DatabaseServers.of(context.state(), row);
+            if (server != null && server.server().initialized()) {
+                String obstacle = server.snapshotObstacle();
+                kind.invalidState().unless(obstacle == null, "There can be no final snapshot. " + obstacle);
                 snapshots.requireAbsent(context, name);
                 var snapshot = Backups.row(
                         row,

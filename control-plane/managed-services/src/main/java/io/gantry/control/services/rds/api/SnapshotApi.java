@@ -55,12 +55,8 @@ record SnapshotApi(RowKind<DbSnapshot> kind, RowKind<Database> sources) {
             Resource<Database> source = sources.resource().get(context, request);
             INVALID.unless(source.model().data() != null, "Take a snapshot of the DB cluster instead.");
             ServerView server = DatabaseServers.of(context.state(), source);
-            sources.invalidState()
-                    .unless(
-                            server.row() != null
-                                    && server.server().initialized()
-                                    && !source.model().intent().deleting(),
-                            "It has no data yet, or is being deleted.");
+            String obstacle = source.model().intent().deleting() ? "It is being deleted." : server.snapshotObstacle();
+            sources.invalidState().unless(obstacle == null, String.valueOf(obstacle));
             var row = Backups.row(
                     source,
                     ofBackup ? "awsbackup" : "manual",

@@ -108,6 +108,8 @@ public final class Backups {
                         || SNAPSHOTS.status(state, row).equals("creating"))
                 .toList();
         boolean due = areTaken(server, source.model())
+                && server.snapshotObstacle() == null
+                && !server.isRestoring()
                 && !server.primary().isLost(nowMillis)
                 && !awaitsArchive
                 && SNAPSHOTS.isDue(state, current, settings.preferredBackupWindow(), nowMillis);
