@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -93,14 +94,14 @@ public final class Membership {
     }
 
     public void add(String id, String address) {
-        ApiClient leader = change("members-add", object().put("id", id).put("address", address));
+        ApiClient leader = change("members-add", object().put("id", id).put("address", address), () -> includes(id));
         progress.done("%s (%s) is a member".formatted(id, address));
         sync(leader);
     }
 
     /** With {@code force}, the node leaves even if the others lack some of its data. */
     public void remove(String id, boolean force) {
-        change("members-remove", object().put("id", id).put("force", force));
+        change("members-remove", object().put("id", id).put("force", force), () -> !includes(id));
         progress.done(id + " is no member any more");
     }
 
@@ -120,7 +121,8 @@ public final class Membership {
         }
         ApiClient leader = change(
                 "members-replace",
-                object().put("old", old).put("id", id).put("address", address).put("force", force));
+                object().put("old", old).put("id", id).put("address", address).put("force", force),
+                () -> includes(id) && !includes(old));
         progress.done("%s (%s) is a member in place of %s".formatted(id, address, old));
         sync(leader);
     }
@@ -143,8 +145,12 @@ public final class Membership {
         return JsonMapper.shared().createObjectNode();
     }
 
-    /** Returns the leader that made the change. */
-    private ApiClient change(String name, ObjectNode request) {
+    /**
+     * Returns the leader that made the change.
+     *
+     * @param isDone whether a new leader has completed what its predecessor began
+     */
+    private ApiClient change(String name, ObjectNode request, BooleanSupplier isDone) {
         request.put("token", UUID.randomUUID().toString());
         for (int attempt = 0; attempt < LEADERS; attempt++) {
             LeaderClient.Reply reply = leaderClient.call(name, request);
@@ -152,11 +158,13 @@ public final class Membership {
                 reportCopying(reply.body().path("copying"));
                 reply = leaderClient.call(name, request);
             }
-            if (reply.body().path("begun").asBoolean()) {
-                await(reply.leader().api());
+            if (!reply.body().path("begun").asBoolean()) {
+                progress.done(reply.body().path("leader").asString("") + " leads now");
+            } else if (await(reply.leader().api())) {
                 return reply.leader().api();
+            } else if (isDone.getAsBoolean()) {
+                return leaderClient.leader().api();
             }
-            progress.done(reply.body().path("leader").asString("") + " leads now");
         }
         throw new Failure("Leadership changes too often at the moment; try again.");
     }
@@ -189,7 +197,8 @@ public final class Membership {
         return !copying.isEmpty();
     }
 
-    private void await(ApiClient leader) {
+    /** Returns false if the node has stopped leading before the change was done. */
+    private boolean await(ApiClient leader) {
         long told = -1;
         while (true) {
             JsonNode list;
@@ -199,9 +208,12 @@ public final class Membership {
                 throw LeaderClient.unknownOutcome(unavailable);
             }
             JsonNode change = list.path("change");
+            if (change.path("deposed").asBoolean()) {
+                return false;
+            }
             switch (change.path("progress").asString("")) {
                 case "DONE" -> {
-                    return;
+                    return true;
                 }
                 case "FAILED" ->
                     throw new Failure("%s failed: %s."

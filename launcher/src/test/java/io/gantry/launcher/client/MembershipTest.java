@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +67,28 @@ class MembershipTest {
         staleLeaders.add(serve(HttpExchange::close));
         membership.remove("n2", false);
         assertThat(output.toString(UTF_8)).contains("n2 is no member any more");
+    }
+
+    @Test
+    void aChangeIsAskedForAgainWhenItsLeaderIsDeposed() throws IOException {
+        var asked = new AtomicInteger();
+        String leader = serve(exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            if (path.equals("/gantry/members-sync")) {
+                reply(exchange, 200, "{}");
+                return;
+            }
+            if (path.equals("/gantry/members-add")) {
+                asked.incrementAndGet();
+            }
+            reply(exchange, 200, """
+                    {"begun": true, "change": {"progress": "%s", "deposed": %s}}
+                    """.formatted(asked.get() == 1 ? "FAILED" : "DONE", asked.get() == 1));
+        });
+        staleLeaders.addAll(List.of(leader, leader, leader));
+        membership.add("n4", "127.0.0.1:1");
+        assertThat(asked).hasValue(2);
+        assertThat(output.toString(UTF_8)).contains("n4 (127.0.0.1:1) is a member");
     }
 
     @Test

@@ -85,6 +85,7 @@ public final class RaftMemberCalls {
             ObjectNode row = page.putObject("change");
             row.put("what", change.what());
             row.put("progress", change.progress().name());
+            row.put("deposed", change.deposed());
             row.put("text", change.text());
             RaftConfig.Peer newcomer = change.newcomer();
             if (newcomer != null && change.progress() == Progress.RUNNING) {

@@ -59,8 +59,10 @@ public final class Membership {
      * @param what such as {@code add n4}; the CLI looks for node ids among its words
      * @param newcomer whoever is to become a member by it
      * @param text why it failed, else empty
+     * @param deposed whether it failed because this node stopped leading; its successor may complete it
      */
-    public record Change(String what, RaftConfig.@Nullable Peer newcomer, Progress progress, String text) {}
+    public record Change(
+            String what, RaftConfig.@Nullable Peer newcomer, Progress progress, String text, boolean deposed) {}
 
     /**
      * The members at one moment.
@@ -209,7 +211,7 @@ public final class Membership {
     }
 
     private void begin(String what, RaftConfig.@Nullable Peer newcomer, RaftMembers before, List<RaftPeer> after) {
-        var running = new Change(what, newcomer, Progress.RUNNING, "");
+        var running = new Change(what, newcomer, Progress.RUNNING, "", false);
         Change known = latest.get();
         if ((known != null && known.progress() == Progress.RUNNING) || !latest.compareAndSet(known, running)) {
             throw new MembershipRefused("another change is under way");
@@ -230,14 +232,19 @@ public final class Membership {
         }
         if (cause == null) {
             log.atInfo().addKeyValue("change", running.what()).log("members changed");
-            return new Change(running.what(), running.newcomer(), Progress.DONE, "");
+            return new Change(running.what(), running.newcomer(), Progress.DONE, "", false);
         }
         String text = explain(Failures.unwrap(cause));
         log.atWarn()
                 .addKeyValue("change", running.what())
                 .addKeyValue("cause", text)
                 .log("members did not change");
-        return new Change(running.what(), running.newcomer(), Progress.FAILED, text);
+        return new Change(
+                running.what(),
+                running.newcomer(),
+                Progress.FAILED,
+                text,
+                Failures.unwrap(cause) instanceof NotLeaderException);
     }
 
     private static String explain(Throwable cause) {
@@ -248,7 +255,7 @@ public final class Membership {
                         + " for warnings in the leader's log";
             case ReconfigurationInProgressException _ -> "another change was under way";
             case SetConfigurationException _ -> "the members have changed meanwhile";
-            case NotLeaderException _ -> "leadership has changed meanwhile; ask again";
+            case NotLeaderException _ -> "leadership has changed meanwhile";
             default -> String.valueOf(cause.getMessage());
         };
     }
