@@ -5,6 +5,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.ServerCopy;
 import io.gantry.control.services.route53.core.ServiceName;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
@@ -99,9 +100,11 @@ final class Writer {
         }
     }
 
-    /** A worker can count as lost for less than the time between two writes. */
+    /** A cache may move to a connected worker. Its own can count as lost for less than the time between two writes. */
     void observe(ClusterState state) {
-        if (serverId != null && server instanceof UserCache) {
+        if (serverId != null
+                && server instanceof UserCache
+                && state.workers().values().anyMatch(Worker::connected)) {
             commits.excuseUnreachable(serverId, volume -> isReachable(state, volume));
         }
     }

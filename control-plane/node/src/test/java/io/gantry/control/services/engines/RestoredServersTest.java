@@ -466,6 +466,43 @@ final class RestoredServersTest {
 
         assertThat(primary.get().worker().lost()).isTrue();
         assertThat(primary.get().volumeId()).isEqualTo(volume);
+
+        otherThan(hostOf(primary.get())).connectTo(node);
+        node.time.advance(Duration.ofSeconds(40));
+        assertThat(primary.get().volumeId()).isEqualTo(volume);
+        pass();
+        assertThat(primary.get().volumeId()).isNotEqualTo(volume);
+    }
+
+    @Test
+    void aCacheGetsItsAddressOnceTheWorkerOfItsReplicaIsLost() {
+        deleteDatabase();
+        node.client(ElastiCacheClient.builder())
+                .createReplicationGroup(r -> r.replicationGroupId("sessions")
+                        .replicationGroupDescription("sessions")
+                        .engine("valkey")
+                        .cacheNodeType("cache.t4g.micro")
+                        .numCacheClusters(2)
+                        .automaticFailoverEnabled(true));
+        pass();
+        State state = node.log.state();
+        var cache =
+                new ServerView(state, new CacheState().specs(state).findFirst().orElseThrow());
+
+        first.disconnect();
+        second.disconnect();
+        node = node.restoredFrom(state);
+        node.probes = this::probe;
+        node.time.advance(Duration.ofSeconds(5));
+        hostOf(cache.primary()).connectTo(node);
+        pass();
+        pass();
+
+        assertThat(ServiceName.TYPE
+                        .find(node.log.state(), cache.spec().id())
+                        .model()
+                        .address())
+                .isEqualTo(cache.primary().address());
     }
 
     @Test

@@ -225,6 +225,8 @@ final class SmallStandbyTest {
         ecs.deregisterContainerInstance(
                 r -> r.containerInstance(first.id.toString()).force(true));
         pass(30);
+        assertThat(database().dbInstanceStatus()).isNotEqualTo("failed");
+        assertThat(database().statusInfos().getFirst().message()).contains("waits for a worker");
         addWorkers(1, 100);
         pass(60);
 

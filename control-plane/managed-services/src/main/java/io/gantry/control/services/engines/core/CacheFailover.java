@@ -1,8 +1,6 @@
 package io.gantry.control.services.engines.core;
 
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class CacheFailover {
     /** How long a cache whose primary has no data waits for a replica whose worker is silent. */
     static final long MAX_REPLICA_WAIT_MILLIS = 600_000;
+
+    private static final long RETURN_WAIT_MILLIS = 60_000;
 
     private final ServerView view;
     private final Observation seen;
@@ -169,12 +169,17 @@ public final class CacheFailover {
         return seen.downMillis() < MAX_REPLICA_WAIT_MILLIS || (worker != null && worker.connected()) || !hasWorker();
     }
 
-    /** Giving up a member's data helps only if some worker can run the cache. */
+    /**
+     * Giving up a member's data helps only if some worker can run the cache. One that returns after the primary's
+     * worker was lost counts only later, since the others may be about to follow, as after a power cut.
+     */
     private boolean hasWorker() {
-        return ClusterState.of(view.state())
-                .workers()
-                .values()
-                .anyMatch(worker -> worker.connected() && worker.attributes().containsKey(InstanceHosts.VOLUMES));
+        Worker own = view.primary().worker();
+        long connectedByMillis = own != null && !view.primary().isLost(0) && own.lost()
+                ? Math.max(own.lostAtMillis(), nowMillis - RETURN_WAIT_MILLIS)
+                : Long.MAX_VALUE;
+        return ServerCopy.candidates(view.state())
+                .anyMatch(worker -> worker.connected() && worker.connectedAtMillis() <= connectedByMillis);
     }
 
     /** Gives each node a member that is not lost, and chooses the standby among them. */

@@ -46,6 +46,16 @@ public record ServerCopy(State state, String serverId, int number) {
                 && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE));
     }
 
+    /** The workers that take new members, also those that are not connected. */
+    static Stream<Worker> candidates(State state) {
+        return ClusterState.of(state)
+                .workers()
+                .values()
+                .filter(worker -> worker.status() == Worker.Status.ACTIVE
+                        && FargatePool.contains(state, worker)
+                        && canRunOn(worker));
+    }
+
     /** The primary of a server, also of one that has no row yet. */
     public static ServerCopy primaryOf(State state, String serverId) {
         Resource<Server> row = EngineState.SERVERS.find(state, serverId);
@@ -66,13 +76,8 @@ public record ServerCopy(State state, String serverId, int number) {
     public boolean hasSecondWorker() {
         Worker first = worker();
         int needed = first == null ? 2 : 1;
-        return ClusterState.of(state)
-                        .workers()
-                        .values()
-                        .filter(worker -> worker.status() == Worker.Status.ACTIVE
-                                && FargatePool.contains(state, worker)
-                                && canRunOn(worker)
-                                && (first == null || !worker.id().equals(first.id())))
+        return candidates(state)
+                        .filter(worker -> first == null || !worker.id().equals(first.id()))
                         .limit(needed)
                         .count()
                 == needed;

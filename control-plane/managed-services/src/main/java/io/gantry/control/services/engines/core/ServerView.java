@@ -75,9 +75,11 @@ public record ServerView(State state, ServerSpec spec) {
         }
         if (server.roles().replication() == Roles.Replication.UNVERIFIED) {
             return "The control plane was restored, and does not know yet which copy has the newest data."
-                    + (spec.intent().goal() == Intent.Goal.STOPPED ? " Start it first." : "");
+                    + (spec.intent().goal() == Intent.Goal.STOPPED
+                            ? " Start it first. A cluster starts with its first instance."
+                            : "");
         }
-        return FAILED.equals(server.status().fault()) ? "It has failed." : null;
+        return null;
     }
 
     /** Whether a snapshot of the primary's volume has begun and not ended. */

@@ -55,23 +55,23 @@ public record Verification(ServerView view, Observation seen) {
      * awaited until it is lost.
      */
     public Optional<Worker> awaitedWorker() {
-        boolean looksCurrent = !accepted(roles().primary()).isEmpty()
-                && !hasNewerStamp()
-                && (roles().standby() == 0 || !view.standby().isLost(0));
+        boolean looksCurrent =
+                hasCurrentStamp() && (roles().standby() == 0 || !view.standby().isLost(0));
         return UnverifiedWorker.awaited(view.state())
                 .filter(worker -> worker.attributes().containsKey(InstanceHosts.VOLUMES))
                 .filter(worker -> !looksCurrent || (view.spec().isCache() && !worker.lost()))
                 .findFirst();
     }
 
-    /** A member that has data, and has not answered. */
+    /** A member that has data, and has not answered. A cache whose primary is intact does not wait for a lost one. */
     public Optional<ServerCopy> awaitedMember() {
+        long lostBeforeMillis = view.spec().isCache() && hasCurrentStamp() ? Long.MAX_VALUE : 0;
         return roles().members().stream()
                 .filter(number -> !hasAnswered(number))
                 .map(view::member)
                 .filter(member -> member.volume() == null
                         ? member.unknownCopy().isPresent()
-                        : !member.isEmpty() && !member.isLost(0))
+                        : !member.isEmpty() && !member.isLost(lostBeforeMillis))
                 .findFirst();
     }
 
@@ -97,6 +97,10 @@ public record Verification(ServerView view, Observation seen) {
 
     private Roles roles() {
         return view.server().roles();
+    }
+
+    private boolean hasCurrentStamp() {
+        return !accepted(roles().primary()).isEmpty() && !hasNewerStamp();
     }
 
     private boolean hasAnswered(int member) {

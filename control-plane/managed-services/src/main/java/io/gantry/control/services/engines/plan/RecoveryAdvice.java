@@ -77,11 +77,17 @@ record RecoveryAdvice(ServerView view, Observation seen) {
         return !view.spec().isCache()
                 && !view.spec().holdsQueues()
                 && view.primary().isUnusable()
+                && !StandbySeeds.isReady(view)
                 && (!view.hasStandbyCopy() || seen.standby().lacksData());
     }
 
     private String withoutPrimary() {
         ServerCopy standby = view.standby();
+        if (StandbySeeds.isReady(view)) {
+            return ("Its standby has a snapshot of the primary, and waits for a worker. "
+                            + Objects.requireNonNullElse(standby.obstacle(), ""))
+                    .strip();
+        }
         if (view.hasStandbyCopy() && !seen.standby().lacksData()) {
             if (seen.standby().values().isEmpty()) {
                 return ("It waits for its standby. " + Objects.requireNonNullElse(standby.obstacle(), "")).strip()

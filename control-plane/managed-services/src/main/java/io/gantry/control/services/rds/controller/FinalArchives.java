@@ -49,7 +49,7 @@ public final class FinalArchives {
                 && commands.isBound()
                 && isReachable(server)
                 && archive != null
-                && !archive.unverified()
+                && !(archive.unverified() && archive.problem() != null)
                 && RdsState.DATABASES
                         .list(server.state(), "")
                         .anyMatch(row -> row.model().serverId().equals(id) && keepsArchive(server, row.model()));

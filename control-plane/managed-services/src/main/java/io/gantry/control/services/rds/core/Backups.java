@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.engines.core.Intent;
 import io.gantry.control.services.engines.core.RowIds;
+import io.gantry.control.services.engines.core.Server;
 import io.gantry.control.services.engines.core.ServerSnapshots;
 import io.gantry.control.services.engines.core.ServerView;
 import java.time.Instant;
@@ -65,6 +66,14 @@ public final class Backups {
                 && server.spec().intent().goal() == Intent.Goal.RUNNING;
     }
 
+    /** A daily snapshot of data that may be unusable would displace the good ones. */
+    private static boolean isSound(ServerView server) {
+        Server.Status status = server.server().status();
+        return server.snapshotObstacle() == null
+                && !ServerView.FAILED.equals(status.fault())
+                && !(server.isRestoring() && status.servedEpoch() == 0);
+    }
+
     /** It derives from a ciphertext, so that no user can guess it. */
     static String ebsId(Database database, String name, long nowMillis) {
         return Ec2Ids.derive(
@@ -108,8 +117,7 @@ public final class Backups {
                         || SNAPSHOTS.status(state, row).equals("creating"))
                 .toList();
         boolean due = areTaken(server, source.model())
-                && server.snapshotObstacle() == null
-                && !server.isRestoring()
+                && isSound(server)
                 && !server.primary().isLost(nowMillis)
                 && !awaitsArchive
                 && SNAPSHOTS.isDue(state, current, settings.preferredBackupWindow(), nowMillis);

@@ -161,7 +161,7 @@ reconcile() {
 
 supervise() {
     local engine='' stamp='' prepared='' role='' start='' starting='' stopping='' wake
-    rm -f "$run"/{configured,flushed,idle,stopping,uninterruptible,wake}
+    rm -f "$run"/{commits,configured,flushed,idle,stopping,uninterruptible,wake}
     mkfifo "$run"/{idle,wake}
     exec {wake}<>"$run/wake"
     # The timeout of read would abort a trap that takes time.
