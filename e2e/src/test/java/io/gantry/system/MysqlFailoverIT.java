@@ -62,17 +62,20 @@ final class MysqlFailoverIT {
                 .isEmpty();
 
         String former = db.primary("orders");
-        String formerWorker = db.worker(former);
+        String standby = db.containers("orders").stream()
+                .filter(container -> !container.equals(former))
+                .findFirst()
+                .orElseThrow();
         db.sh(Databases.PAUSE, former);
         SLOW.value(
                 "the takeover",
-                () -> db.sh("docker exec $1 ls /data/db", standbyOf(former)),
+                () -> db.sh("docker exec $1 ls /data/db", standby),
                 files -> !files.contains("standby.signal"));
         db.sh(Databases.RESUME, former);
         db.await("orders", "available");
         SLOW.value("a read", () -> sql(host, "SELECT @@read_only, sum(n) FROM t"), "0\t1"::equals);
         assertThat(sql(host, "INSERT INTO t VALUES (2); SELECT sum(n) FROM t")).isEqualTo("3");
-        assertThat(db.worker(db.primary("orders"))).isNotEqualTo(formerWorker);
+        SLOW.value("the only primary", () -> db.primary("orders"), standby::equals);
 
         db.await("shop-0", "available");
         db.await("shop-1", "available");
@@ -92,12 +95,5 @@ final class MysqlFailoverIT {
         db.rds.deleteDBCluster(r -> r.dbClusterIdentifier("shop").skipFinalSnapshot(true));
         db.delete("orders");
         SLOW.value("the deletions", () -> db.rds.describeDBClusters().dbClusters(), List::isEmpty);
-    }
-
-    private String standbyOf(String primary) throws Exception {
-        return db.containers("orders").stream()
-                .filter(container -> !container.equals(primary))
-                .findFirst()
-                .orElseThrow();
     }
 }
