@@ -6,6 +6,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.kernel.blob.BlobStore;
+import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorCall;
 import java.io.IOException;
@@ -17,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ public final class DataSync {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETENTION = Duration.ofMinutes(5);
     private static final int MAX_CONCURRENT_COPIES = 4;
+    private static final int MAX_CATCH_UP_ATTEMPTS = 20;
 
     /**
      * The state of one node's pass.
@@ -115,7 +119,7 @@ public final class DataSync {
 
     private Progress run(AtomicInteger remaining) {
         try {
-            node.replica().catchUp().join();
+            catchUp(node.replica()::catchUp);
             // Read before the listings, so that each blob that it refers to is in one of them.
             State state = node.replica().state();
             var copy = new BlobCopy(blobs, this::listOthers);
@@ -126,6 +130,20 @@ public final class DataSync {
                     used.apply(state), hasKeyInUse(state) ? 0 : 1, (ids, each) -> concurrently(ids, each, remaining));
         } catch (IOException | RuntimeException failed) {
             return Progress.failed(String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /** A node that has just joined, or is overloaded, needs longer for the log than one read waits. */
+    static void catchUp(Supplier<? extends CompletableFuture<?>> read) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                read.get().join();
+                return;
+            } catch (CompletionException failed) {
+                if (attempt == MAX_CATCH_UP_ATTEMPTS || !(failed.getCause() instanceof LogUnavailable)) {
+                    throw failed;
+                }
+            }
         }
     }
 
