@@ -175,7 +175,8 @@ public final class CacheFailover {
      */
     private boolean hasWorker() {
         Worker own = view.primary().worker();
-        long connectedByMillis = own != null && !view.primary().isLost(0) && own.lost()
+        boolean mayHaveData = !view.primary().isLost(0) && !seen.primary().is("empty");
+        long connectedByMillis = own != null && own.lost() && mayHaveData
                 ? Math.max(own.lostAtMillis(), nowMillis - RETURN_WAIT_MILLIS)
                 : Long.MAX_VALUE;
         return ServerCopy.candidates(view.state())
