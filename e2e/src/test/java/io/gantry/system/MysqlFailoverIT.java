@@ -49,6 +49,7 @@ final class MysqlFailoverIT {
         db.create("orders", "mysql", r -> r.multiAZ(true));
         db.rds.createDBCluster(r -> r.dbClusterIdentifier("shop")
                 .engine("aurora-mysql")
+                .engineVersion("8.4")
                 .databaseName("shop")
                 .masterUsername("app")
                 .masterUserPassword(Databases.PASSWORD));
