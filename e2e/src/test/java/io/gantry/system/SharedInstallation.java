@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -119,6 +120,13 @@ final class SharedInstallation {
         settings.compute(variable, (_, _) -> value);
         Result restart = gantry.run("restart", "n1", "n2", "n3");
         assertThat(restart.code()).as(restart.output()).isZero();
+    }
+
+    /** Runs the command that a rejection names. */
+    void waive(String... names) throws IOException, InterruptedException {
+        Result added = gantry.run(
+                Stream.concat(Stream.of("waivers", "add"), Stream.of(names)).toArray(String[]::new));
+        assertThat(added.code()).as(added.output()).isZero();
     }
 
     /** The name of the node that leads. */

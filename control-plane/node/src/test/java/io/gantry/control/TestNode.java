@@ -9,6 +9,7 @@ import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.common.wire.SigV4;
+import io.gantry.control.admin.WaiverCalls;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
@@ -69,6 +70,7 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.regions.Region;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * One leading node with all services, in this process and in virtual time. Real SDK clients call it through the wire
@@ -369,6 +371,16 @@ public final class TestNode {
 
     public Reply submit(Command command) {
         return log.submit(command).join().reply();
+    }
+
+    /** Does what {@code gantry waivers add} does. */
+    public void waive(String... names) {
+        var request = JsonNodeFactory.instance.objectNode();
+        List.of(names).forEach(request.putArray("names")::add);
+        var _ = new WaiverCalls(context, catalog, logic.modules())
+                .byName()
+                .get("waivers-add")
+                .answer(request);
     }
 
     /** The bytes of a snapshot of the current state. */

@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiCatalog;
+import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.core.Waivers.WaivedMember;
@@ -75,7 +76,7 @@ public record WaiverCalls(NodeContext node, ApiCatalog catalog, List<ServiceModu
             return name;
         }
         return catalog.operations().stream()
-                .flatMap(operation -> operation.waivable().stream().map(operation::waiverOf))
+                .flatMap(Operation::waivers)
                 .filter(name::equalsIgnoreCase)
                 .findFirst()
                 .orElseThrow(() -> OperatorRefused.invalid(

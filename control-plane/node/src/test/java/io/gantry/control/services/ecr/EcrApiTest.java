@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.ecr.model.ImageFailure;
 import software.amazon.awssdk.services.ecr.model.ImageFailureCode;
 import software.amazon.awssdk.services.ecr.model.ImageIdentifier;
 import software.amazon.awssdk.services.ecr.model.ImageNotFoundException;
+import software.amazon.awssdk.services.ecr.model.ImageScanStatus;
 import software.amazon.awssdk.services.ecr.model.ImageTagAlreadyExistsException;
 import software.amazon.awssdk.services.ecr.model.ImageTagMutability;
 import software.amazon.awssdk.services.ecr.model.ImageTagMutabilityExclusionFilter;
@@ -72,6 +73,25 @@ final class EcrApiTest {
     private void putRules(String rules) {
         ecr.putLifecyclePolicy(
                 r -> r.repositoryName("app").lifecyclePolicyText(("{'rules': [" + rules + "]}").replace('\'', '"')));
+    }
+
+    @Test
+    void anImageThatShouldBeScannedSaysThatItIsNot() throws Exception {
+        client.push("app", "layer", "1");
+        Supplier<ImageScanStatus> status = () -> ecr.describeImages(r -> r.repositoryName("app"))
+                .imageDetails()
+                .getFirst()
+                .imageScanStatus();
+        assertThat(status.get()).isNull();
+
+        ecr.putImageScanningConfiguration(
+                r -> r.repositoryName("app").imageScanningConfiguration(c -> c.scanOnPush(true)));
+
+        assertThat(status.get().statusAsString()).isEqualTo("UNSUPPORTED_IMAGE");
+        assertThat(status.get().description()).isEqualTo("Gantry does not scan images.");
+        assertThatThrownBy(() -> ecr.describeImageScanFindings(
+                        r -> r.repositoryName("app").imageId(tag("1"))))
+                .hasMessageContaining("not supported");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.gantry.control.services.kms;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.core.EncryptedValues;
@@ -135,12 +136,16 @@ final class CustomerKeysTest extends KmsFixture {
     }
 
     @Test
-    void anUnknownKeyMeansTheDefaultButOneOfAnotherRegionOrAccountIsRejected() {
+    void aManagedKeyMeansTheDefaultButAnUnknownOneIsRejected() {
         allowUser("ssm:*");
         var userSsm = node.client(SsmClient.builder(), TestNode.REGION, user);
         String managed =
                 kms.describeKey(r -> r.keyId("alias/aws/ssm")).keyMetadata().arn();
-        for (String keyId : List.of("alias/unknown", managed, "arn:aws:kms:eu-west-1:999999999999:key/1")) {
+        for (String keyId : List.of("alias/unknown", "arn:aws:kms:eu-west-1:999999999999:key/1")) {
+            assertThatThrownBy(() -> putParameter(userSsm, keyId))
+                    .hasMessageContainingAll(keyId + " does not exist", "gantry waivers add ssm:KeyId");
+        }
+        for (String keyId : List.of("alias/aws/ssm", managed)) {
             putParameter(userSsm, keyId);
             assertThat(parameter(userSsm)).isEqualTo("one");
         }

@@ -13,11 +13,14 @@ import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.core.Waivers.WaivedMember;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -41,8 +44,14 @@ final class MemberWaivers {
     private final RequestContexts contexts;
     private final String service;
     private final Map<String, UnaryOperator<JsonNode>> echoes;
+    private final Function<String, RuntimeException> unsupported;
 
-    MemberWaivers(RequestContexts contexts, String service, Map<String, UnaryOperator<JsonNode>> echoes) {
+    MemberWaivers(
+            RequestContexts contexts,
+            String service,
+            Map<String, UnaryOperator<JsonNode>> echoes,
+            Function<String, RuntimeException> unsupported) {
+        this.unsupported = unsupported;
         this.contexts = contexts;
         this.service = service;
         this.echoes = echoes;
@@ -55,6 +64,7 @@ final class MemberWaivers {
         State local = contexts.node().replica().state();
         if (local.realm() == null
                 || (given.isEmpty()
+                        && !mayViolate(operation, local, caller, request)
                         && rows(local.in(contexts.regionOf(caller)), "")
                                 .findAny()
                                 .isEmpty())) {
@@ -65,16 +75,17 @@ final class MemberWaivers {
         try {
             root = context.scope().root();
         } catch (AwsServiceException noQuorum) {
-            if (!given.isEmpty()) {
+            if (!given.isEmpty() || mayViolate(operation, local, caller, request)) {
                 throw noQuorum;
             }
             // Amazon's agent tries again only after the error that the service itself gives.
             return handler.apply(request);
         }
         List<String> waived = given.stream()
-                .filter(path -> Waivers.WAIVERS.find(root, operation.waiverOf(path)) != null)
+                .filter(path -> Waivers.has(root, operation.waiverOf(path)))
                 .toList();
         var added = new TreeMap<String, String>();
+        validatePreconditions(operation, context.scope(), request, given).forEach(waiver -> added.put(waiver, "{}"));
         SdkPojo stripped = request;
         for (String path : waived) {
             added.put(operation.waiverOf(path), echo(request, path));
@@ -101,6 +112,45 @@ final class MemberWaivers {
         return ModelEdits.everywhere(reply, structure -> echoed(state, structure, subject));
     }
 
+    /** Uses this node's state, so that the usual request needs no read barrier. */
+    private boolean mayViolate(Operation<?> operation, State local, Caller caller, SdkPojo request) {
+        if (operation.preconditions().isEmpty()) {
+            return false;
+        }
+        AccountRegion region = contexts.regionOf(caller);
+        var scope = new Scope(local, local.in(region), region, "", "");
+        return operation.preconditions().stream()
+                .anyMatch(each -> each.violation().apply(scope, request) != null);
+    }
+
+    /** Returns the waivers of members that the request relies on. A rejection also names those of the given members. */
+    private List<String> validatePreconditions(
+            Operation<?> operation, Scope scope, SdkPojo request, List<String> given) {
+        var relied = new ArrayList<String>();
+        var unmet = new LinkedHashMap<Precondition, String>();
+        for (Precondition each : operation.preconditions()) {
+            String violation = each.violation().apply(scope, request);
+            if (violation != null && !Waivers.has(scope.root(), each.waiver())) {
+                unmet.put(each, violation);
+            } else if (violation != null && each.waiver().equals(operation.waiverOf(each.path()))) {
+                relied.add(each.waiver());
+            }
+        }
+        if (unmet.isEmpty()) {
+            return relied;
+        }
+        String names = Stream.concat(
+                        unmet.keySet().stream().map(Precondition::waiver),
+                        given.stream().map(operation::waiverOf))
+                .filter(name -> !Waivers.has(scope.root(), name))
+                .distinct()
+                .collect(Collectors.joining(" "));
+        RuntimeException error = unsupported.apply(unmet.firstEntry().getKey().path());
+        throw error instanceof AwsServiceException typed
+                ? withMessage(typed, String.join(" ", unmet.values()) + ' ' + Waivers.advice(names))
+                : error;
+    }
+
     private static boolean isSet(SdkPojo request, String path) {
         return !RequestMembers.values(request, path).stream().allMatch(RequestMembers::isEmpty);
     }
@@ -124,6 +174,11 @@ final class MemberWaivers {
         String text = message
                 + (message.endsWith(".") ? " " : ". ")
                 + Waivers.advice(paths.stream().map(operation::waiverOf).collect(Collectors.joining(" ")));
+        return withMessage(error, text);
+    }
+
+    private static AwsServiceException withMessage(AwsServiceException error, String text) {
+        var details = error.awsErrorDetails();
         return error.toBuilder()
                 .message(text)
                 .awsErrorDetails(

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
@@ -55,6 +56,7 @@ public final class Operation<Q extends SdkPojo> {
     private final RequiredPermissions<Q> permissions = new RequiredPermissions<>();
     private final MemberRules members = new MemberRules();
     private final List<Consumer<Q>> validators = new ArrayList<>();
+    private final List<Precondition> preconditions = new ArrayList<>();
     private @Nullable BiFunction<Scope, Q, List<Delegation>> delegations;
     private @Nullable Function<String, RuntimeException> delegationError;
     private String action;
@@ -269,6 +271,23 @@ public final class Operation<Q extends SdkPojo> {
         return this;
     }
 
+    /**
+     * Rejects the requests for which a function gives a reason, unless the member is waived. The handler then sees it.
+     *
+     * @param accepted in words, for the manual
+     */
+    public Operation<Q> rejectsIf(String path, String accepted, BiFunction<Scope, Q, @Nullable String> violation) {
+        return rejectsIf(path, accepted, waiverOf(path), violation);
+    }
+
+    /** The same with a waiver that a {@linkplain ServiceModule#canWaive module} defines. */
+    public Operation<Q> rejectsIf(
+            String path, String accepted, String waiver, BiFunction<Scope, Q, @Nullable String> violation) {
+        preconditions.add(
+                new Precondition(path, waiver, (scope, request) -> violation.apply(scope, type.cast(request))));
+        return restricts(path, "%s, unless `%s` is waived".formatted(accepted, waiver));
+    }
+
     /** Runs a further check before the handler. */
     public Operation<Q> validates(Consumer<Q> validator) {
         validators.add(validator);
@@ -333,6 +352,16 @@ public final class Operation<Q extends SdkPojo> {
     /** The name of the waiver of a member, which covers all operations of the service. */
     public String waiverOf(String path) {
         return service.actionPrefix() + ':' + path;
+    }
+
+    /** The names of all waivers that its requests can need. */
+    public Stream<String> waivers() {
+        return Stream.concat(
+                waivable().stream().map(this::waiverOf), preconditions.stream().map(Precondition::waiver));
+    }
+
+    List<Precondition> preconditions() {
+        return preconditions;
     }
 
     boolean creates() {

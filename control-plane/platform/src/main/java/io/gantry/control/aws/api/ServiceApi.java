@@ -75,7 +75,8 @@ public final class ServiceApi {
 
     /** Lets the operator waive rejected members, as in each {@link #regional} service. */
     public ServiceApi withWaivers(NodeContext node) {
-        waivers = new MemberWaivers(new RequestContexts(node, false), actionPrefix(), echoes);
+        waivers = new MemberWaivers(
+                new RequestContexts(node, false), actionPrefix(), echoes, path -> unsupported.apply(path));
         return this;
     }
 

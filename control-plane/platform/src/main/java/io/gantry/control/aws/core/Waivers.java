@@ -4,19 +4,23 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.View;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * Stores the rejections that the operator has waived, and the members that were accepted because of them. A waiver is
- * named {@code service:Member.Path}, or by a CloudFormation type with an optional property.
+ * named {@code service:Member.Path}, by a CloudFormation type with an optional property, or by something that depends
+ * on the hosts.
  */
 public final class Waivers {
 
-    /** Only the home account and region has rows. */
+    /** Every account and region sees them, so that placement can depend on one. */
     public static final ResourceType<Waiver> WAIVERS = ResourceType.of(
                     "waivers", Waiver.class, "The waiver", "AlreadyExists")
             .quota(200, "LimitExceededException")
+            .scope(Table.Scope.INSTALLATION)
             .build();
 
     public static final ResourceType<WaivedMember> MEMBERS = ResourceType.of(
@@ -48,6 +52,10 @@ public final class Waivers {
 
     public static List<String> names(State root) {
         return WAIVERS.list(root, "").map(Resource::id).toList();
+    }
+
+    public static boolean has(View view, String name) {
+        return WAIVERS.find(view, name) != null;
     }
 
     /** Whether a member, property or type is about authentication, security groups, policies or TLS. */

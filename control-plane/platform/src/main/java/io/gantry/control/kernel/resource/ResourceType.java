@@ -46,7 +46,7 @@ public final class ResourceType<M> {
     private ResourceType(Builder<M> rules) {
         this.rules = rules;
         this.model = rules.model;
-        this.table = Table.of(rules.name, (Class<Resource<M>>) (Class<?>) Resource.class, Resource::id);
+        this.table = Table.of(rules.name, (Class<Resource<M>>) (Class<?>) Resource.class, Resource::id, rules.scope);
         this.names = table.index(rules.name + ".names", this::nameOf);
         Predicate<Resource<M>> exempt = rules.outsideQuota;
         this.outsideQuota = exempt == null
@@ -79,6 +79,7 @@ public final class ResourceType<M> {
         private Function<String, Rejected> duplicate =
                 id -> new Rejected("ResourceAlreadyExistsException", id + " already exists.");
         private Function<String, Rejected> inUse = id -> new Rejected("ResourceInUseException", id + " is in use.");
+        private Table.Scope scope = Table.Scope.REGION;
         private int quota = 10_000;
         private @Nullable Predicate<Resource<M>> outsideQuota;
         private String quotaCode = "LimitExceededException";
@@ -112,6 +113,12 @@ public final class ResourceType<M> {
         public Builder<M> quota(int max, String errorCode) {
             quota = max;
             quotaCode = errorCode;
+            return this;
+        }
+
+        /** Sets which states share the rows; by default each account and region has its own. */
+        public Builder<M> scope(Table.Scope shared) {
+            scope = shared;
             return this;
         }
 

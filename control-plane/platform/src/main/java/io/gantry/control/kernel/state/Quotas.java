@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.state;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,7 @@ public final class Quotas {
         var share = new FairShare(
                 max(tx.policy(), table.name(), quota.defaultMax()), tx.before().accounts());
         if (!tx.has(Feature.QUOTA_SHARES)
+                || !FairShare.Owned.class.isAssignableFrom(Check.present(table.storedType(), table))
                 || share.accounts().size() < 2
                 || !share.isContended(tx.get(table).size())) {
             return null;

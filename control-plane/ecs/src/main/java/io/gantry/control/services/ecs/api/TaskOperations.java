@@ -13,6 +13,7 @@ import io.gantry.control.services.ecs.api.task.ListTasks;
 import io.gantry.control.services.ecs.api.task.TaskProtection;
 import io.gantry.control.services.ecs.api.task.Tasks;
 import io.gantry.control.services.ecs.core.gate.ActionClass;
+import io.gantry.control.services.kms.api.KeyMembers;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.DeleteDaemonTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.DeleteTaskDefinitionsRequest;
@@ -139,8 +140,7 @@ final class TaskOperations {
         String volume = "volumeConfigurations.managedEBSVolume.";
         Stream.of("volumeType", "volumeInitializationRate", "iops", "throughput")
                 .forEach(member -> operation.withoutEffect(volume + member));
-        return operation
-                .withoutEffectBecause("Gantry encrypts with its own key", volume + "kmsKeyId")
+        return KeyMembers.onlyManaged(operation, volume + "kmsKeyId")
                 .restricts(volume + "filesystemType", "`ext3`, `ext4`, `xfs`");
     }
 }

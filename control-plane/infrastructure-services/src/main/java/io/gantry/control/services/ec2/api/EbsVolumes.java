@@ -13,6 +13,7 @@ import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ec2.core.Zones;
+import io.gantry.control.services.kms.api.KeyMembers;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class EbsVolumes {
     private EbsVolumes() {}
 
     static void serve(Ec2Operations ec2, AvailabilityZones zones) {
-        ec2.creates(
+        var create = ec2.creates(
                         CreateVolumeRequest.class,
                         "AvailabilityZone AvailabilityZoneId Encrypted Iops KmsKeyId Size SnapshotId Throughput VolumeType VolumeInitializationRate",
                         "vol",
@@ -76,10 +77,10 @@ final class EbsVolumes {
                         "AvailabilityZone",
                         "AvailabilityZoneId",
                         "Iops",
-                        "KmsKeyId",
                         "Throughput",
                         "VolumeType",
                         "VolumeInitializationRate");
+        KeyMembers.onlyManaged(create, "KmsKeyId");
         ec2.writes(
                         DeleteVolumeRequest.class,
                         "VolumeId!",

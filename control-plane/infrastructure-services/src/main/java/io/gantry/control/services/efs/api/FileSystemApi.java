@@ -17,6 +17,7 @@ import io.gantry.control.services.ec2.core.Zones;
 import io.gantry.control.services.efs.core.EfsState;
 import io.gantry.control.services.efs.core.FileSystemDeletions;
 import io.gantry.control.services.efs.core.StoredFileSystem;
+import io.gantry.control.services.kms.api.KeyMembers;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -44,10 +45,10 @@ public final class FileSystemApi {
     private FileSystemApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(CreateFileSystemRequest.class, FileSystemApi::create)
+        KeyMembers.onlyManaged(service.write(CreateFileSystemRequest.class, FileSystemApi::create), "KmsKeyId")
                 .creates(FILE_SYSTEM)
                 .condition("elasticfilesystem:Encrypted", request -> Boolean.TRUE.equals(request.encrypted()))
-                .withoutEffect("Encrypted", "KmsKeyId", "PerformanceMode")
+                .withoutEffect("Encrypted", "PerformanceMode")
                 .withoutEffect("ThroughputMode", "ProvisionedThroughputInMibps");
         service.read(DescribeFileSystemsRequest.class, FileSystemApi::list).on(FILE_SYSTEM);
         service.write(UpdateFileSystemRequest.class, FileSystemApi::update)

@@ -34,16 +34,22 @@ public record CustomerKeys(
         }
         String id = find(scope, name);
         encryptionError.unless(id != null || !expected, "The KMS key " + name + " no longer exists.");
-        Arn arn = Arn.parse(name.strip());
-        if (id == null && arn != null) {
-            var region = new AccountRegion(arn.region(), arn.account());
-            var there = new Scope(scope.root(), scope.root().in(region), region, "", "");
-            encryptionError.unless(find(there, name) == null, "The KMS key must be in the same account and region.");
-        }
+        encryptionError.unless(
+                id != null || !isElsewhere(scope, name), "The KMS key must be in the same account and region.");
         return id;
     }
 
-    private static @Nullable String find(Scope scope, String name) {
+    /** Whether a name is the ARN of a key in the account and region that it names. */
+    static boolean isElsewhere(Scope scope, String name) {
+        Arn arn = Arn.parse(name.strip());
+        if (arn == null) {
+            return false;
+        }
+        var region = new AccountRegion(arn.region(), arn.account());
+        return find(new Scope(scope.root(), scope.root().in(region), region, "", ""), name) != null;
+    }
+
+    static @Nullable String find(Scope scope, String name) {
         var key = KEY.find(scope, Keys.resolveAlias(scope, name.strip()));
         return key == null || ManagedKeys.isManaged(key) ? null : key.id();
     }

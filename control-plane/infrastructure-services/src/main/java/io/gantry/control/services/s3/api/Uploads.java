@@ -38,7 +38,8 @@ final class Uploads {
         s3.write(CompleteMultipartUploadRequest.class, UploadCompletion::complete)
                 .restricts("IfNoneMatch", "*")
                 .action("s3:PutObject")
-                .withoutEffect("ChecksumType", "ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
+                .withoutEffect("ChecksumType")
+                .rejects("ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
         s3.read(ListPartsRequest.class, Uploads::listParts).action("s3:ListMultipartUploadParts");
         s3.write(UploadPartRequest.class, Uploads::uploadPart)
                 .action("s3:PutObject")

@@ -14,6 +14,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.kms.api.KeyMembers;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import io.gantry.control.services.secretsmanager.core.StoredSecret.Version;
 import java.security.MessageDigest;
@@ -48,7 +49,7 @@ public record SecretWrites(SecretValues values) {
     public void declare(ServiceApi service) {
         service.echoes("AddReplicaRegions", request -> Map.of("ReplicationStatus", request.path("AddReplicaRegions")));
         service.rejectsWith(INVALID);
-        service.write(CreateSecretRequest.class, this::create)
+        KeyMembers.onlyExisting(service.write(CreateSecretRequest.class, this::create), "KmsKeyId")
                 .creates(SECRET, request -> RequestMembers.text(request, "Name"))
                 .condition("secretsmanager:Name", CreateSecretRequest::name)
                 .sensitive()
@@ -57,7 +58,7 @@ public record SecretWrites(SecretValues values) {
         onSecret(service.write(PutSecretValueRequest.class, this::put))
                 .sensitive()
                 .withoutEffect("RotationToken");
-        onSecret(service.write(UpdateSecretRequest.class, this::update))
+        onSecret(KeyMembers.onlyExisting(service.write(UpdateSecretRequest.class, this::update), "KmsKeyId"))
                 .sensitive()
                 .rejects("Type");
         onSecret(service.write(UpdateSecretVersionStageRequest.class, SecretWrites::moveStage));

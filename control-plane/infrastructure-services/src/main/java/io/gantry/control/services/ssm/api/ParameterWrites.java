@@ -14,6 +14,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.kms.api.CustomerKeys;
+import io.gantry.control.services.kms.api.KeyMembers;
 import io.gantry.control.services.ssm.core.StoredParameter;
 import io.gantry.control.services.ssm.core.StoredParameter.Version;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public record ParameterWrites(CustomerKeys keys) {
     private static final int MAX_LABELS_PER_VERSION = 10;
 
     public void declare(ServiceApi service) {
-        service.write(PutParameterRequest.class, this::put)
+        KeyMembers.onlyExisting(service.write(PutParameterRequest.class, this::put), "KeyId")
                 .creates(PARAMETER)
                 .sensitive()
                 .condition("ssm:Overwrite", request -> Boolean.TRUE.equals(request.overwrite()))

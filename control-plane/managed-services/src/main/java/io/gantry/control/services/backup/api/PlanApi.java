@@ -41,6 +41,8 @@ import software.amazon.awssdk.services.backup.model.UpdateBackupPlanResponse;
 public final class PlanApi {
     private static final int MAX_RULES = 50;
 
+    private static final String CONTINUOUS = "BackupPlan.Rules.EnableContinuousBackup";
+
     private PlanApi() {}
 
     public static void declare(ServiceApi service) {
@@ -59,10 +61,16 @@ public final class PlanApi {
 
     private static Operation<?> planMembers(Operation<?> operation) {
         return operation
+                .rejectsIf(
+                        CONTINUOUS,
+                        "false",
+                        (_, request) ->
+                                RequestMembers.values(request, CONTINUOUS).contains(true)
+                                        ? "A backup plan cannot restore to a point in time. Remove EnableContinuousBackup; a PostgreSQL database with a BackupRetentionPeriod can be restored through RDS."
+                                        : null)
                 .restricts("BackupPlan", "without copies to other vaults and malware scans")
                 .withoutEffect(
                         "BackupPlan.AdvancedBackupSettings",
-                        "BackupPlan.Rules.EnableContinuousBackup",
                         "BackupPlan.Rules.IndexActions",
                         "BackupPlan.Rules.Lifecycle.MoveToColdStorageAfterDays");
     }

@@ -12,6 +12,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.core.AwsBackupState;
+import io.gantry.control.services.kms.api.KeyMembers;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.backup.model.BackupVaultListMember;
 import software.amazon.awssdk.services.backup.model.CreateBackupVaultRequest;
@@ -28,10 +29,9 @@ public final class VaultApi {
     private VaultApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(CreateBackupVaultRequest.class, VaultApi::create)
+        KeyMembers.onlyManaged(service.write(CreateBackupVaultRequest.class, VaultApi::create), "EncryptionKeyArn")
                 .creates(VAULT)
-                .tagsIn("BackupVaultTags")
-                .withoutEffect("EncryptionKeyArn");
+                .tagsIn("BackupVaultTags");
         service.writeVoid(DeleteBackupVaultRequest.class, VAULT::delete).on(VAULT);
         service.read(DescribeBackupVaultRequest.class, VaultApi::describe)
                 .on(VAULT)

@@ -107,7 +107,13 @@ public record TableApi(TableEngine engine) {
                         "SSESpecification.KMSMasterKeyId",
                         "GlobalTableSettingsReplicationMode")
                 .withoutEffect("TableClass", "WarmThroughput", "OnDemandThroughput")
-                .withoutEffectBecause("The engine's own settings decide about encryption.", "SSESpecification.Enabled");
+                .rejectsIf(
+                        "SSESpecification.Enabled",
+                        "false",
+                        (_, request) -> RequestMembers.values(request, "SSESpecification.Enabled")
+                                        .contains(true)
+                                ? "Gantry does not encrypt tables; the settings of their engine decide that. Remove SSESpecification."
+                                : null);
     }
 
     private static SdkPojo continuousBackups(RequestContext context, SdkPojo request) {

@@ -42,6 +42,7 @@ import software.amazon.awssdk.services.ecr.model.Image;
 import software.amazon.awssdk.services.ecr.model.ImageDetail;
 import software.amazon.awssdk.services.ecr.model.ImageFailure;
 import software.amazon.awssdk.services.ecr.model.ImageIdentifier;
+import software.amazon.awssdk.services.ecr.model.ImageScanStatus;
 import software.amazon.awssdk.services.ecr.model.ImageStatus;
 import software.amazon.awssdk.services.ecr.model.ImageStatusFilter;
 import software.amazon.awssdk.services.ecr.model.LayerAvailability;
@@ -52,6 +53,7 @@ import software.amazon.awssdk.services.ecr.model.ListImagesRequest;
 import software.amazon.awssdk.services.ecr.model.ListImagesResponse;
 import software.amazon.awssdk.services.ecr.model.PutImageRequest;
 import software.amazon.awssdk.services.ecr.model.PutImageResponse;
+import software.amazon.awssdk.services.ecr.model.ScanStatus;
 import software.amazon.awssdk.services.ecr.model.TagStatus;
 
 /** Lists, reads, tags and deletes images. */
@@ -231,7 +233,19 @@ public record ImageApi(EcrRequests requests) {
                 .imageManifestMediaType(image.manifest().mediaType())
                 .artifactMediaType(image.manifest().artifactType())
                 .imageStatus(ImageStatus.ACTIVE)
+                .imageScanStatus(scanStatus(repository))
                 .build();
+    }
+
+    /** Null unless a scan was asked for. An image without findings must not look clean. */
+    private static @Nullable ImageScanStatus scanStatus(OpenRepository repository) {
+        return repository.row().model().settings().imageScanningConfiguration().scanOnPush()
+                        || RegistryApi.hasScanningRules(repository.state())
+                ? ImageScanStatus.builder()
+                        .status(ScanStatus.UNSUPPORTED_IMAGE)
+                        .description(RepositoryApi.NOT_SCANNED)
+                        .build()
+                : null;
     }
 
     private SdkPojo checkLayers(RequestContext context, BatchCheckLayerAvailabilityRequest request) {

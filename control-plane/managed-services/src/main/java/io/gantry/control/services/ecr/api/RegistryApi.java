@@ -7,6 +7,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecr.core.RepositoryId;
 import io.gantry.control.services.ecr.store.RegistryTokens;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ public record RegistryApi(EcrRequests requests) {
         service.read(GetAuthorizationTokenRequest.class, this::token);
         service.read(GetRegistryScanningConfigurationRequest.class, RegistryApi::getScanning);
         service.write(PutRegistryScanningConfigurationRequest.class, RegistryApi::putScanning)
-                .withoutEffect("scanType", "rules");
+                .withoutEffectBecause(RepositoryApi.NOT_SCANNED, "scanType", "rules");
     }
 
     private SdkPojo token(RequestContext context, GetAuthorizationTokenRequest request) {
@@ -78,6 +79,11 @@ public record RegistryApi(EcrRequests requests) {
         return PutRegistryScanningConfigurationResponse.builder()
                 .registryScanningConfiguration(wanted)
                 .build();
+    }
+
+    static boolean hasScanningRules(State state) {
+        var row = SCANNING.find(state, ONLY_ROW);
+        return row != null && !row.model().rules().isEmpty();
     }
 
     private static SdkPojo getScanning(RequestContext context, GetRegistryScanningConfigurationRequest request) {

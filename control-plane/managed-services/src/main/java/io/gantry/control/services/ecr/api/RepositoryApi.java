@@ -17,6 +17,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.core.RepositoryId;
 import io.gantry.control.services.ecr.core.RepositoryRow;
+import io.gantry.control.services.kms.api.KeyMembers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -44,15 +45,25 @@ import software.amazon.awssdk.services.ecr.model.UntagResourceRequest;
 
 /** Creates, describes, configures and deletes repositories. */
 public record RepositoryApi(EcrRequests requests) {
+    static final String NOT_SCANNED = "Gantry does not scan images.";
+
     public void declare(ServiceApi service) {
-        service.write(CreateRepositoryRequest.class, this::create)
+        KeyMembers.onlyManaged(
+                        service.write(CreateRepositoryRequest.class, this::create), "encryptionConfiguration.kmsKey")
                 .creates(REPOSITORY)
-                .withoutEffect("imageScanningConfiguration", "encryptionConfiguration");
+                .rejectsIf(
+                        "encryptionConfiguration.encryptionType",
+                        "AES256 and KMS",
+                        (_, request) -> RequestMembers.text(request, "encryptionConfiguration.encryptionType")
+                                        .equals("KMS_DSSE")
+                                ? "Gantry encrypts images once, not twice as KMS_DSSE asks. Use AES256."
+                                : null)
+                .withoutEffectBecause(NOT_SCANNED, "imageScanningConfiguration");
         onRepository(service.read(DescribeRepositoriesRequest.class, this::describe));
         onRepository(service.write(DeleteRepositoryRequest.class, this::delete));
         onRepository(service.write(PutImageTagMutabilityRequest.class, this::putMutability));
         onRepository(service.write(PutImageScanningConfigurationRequest.class, this::putScanning))
-                .withoutEffect("imageScanningConfiguration");
+                .withoutEffectBecause(NOT_SCANNED, "imageScanningConfiguration");
 
         var tags = new TagHandlers(List.of(REPOSITORY));
         tags.on(service.writeVoid(TagResourceRequest.class, (c, r) -> tags.tag(c, local(c, r))));

@@ -44,8 +44,8 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain, ReplicaApi repl
             "CacheClusterId|ReplicationGroup(Id|Description)|CacheNodeType|Engine|Cache(Parameter|Subnet)GroupName|SecurityGroupIds"
                     + "|Tags|Port|AuthToken.*|(Transit|AtRest)EncryptionEnabled|Snapshot(Name|RetentionLimit|Window)"
                     + "|NumCacheClusters|ReplicasPerNodeGroup|AutomaticFailoverEnabled|MultiAZEnabled",
-            "EngineVersion|AZMode|PreferredAvailabilityZones?|PreferredCacheClusterAZs|PreferredMaintenanceWindow|KmsKeyId"
-                    + "|AutoMinorVersionUpgrade|SnapshottingClusterId|ApplyImmediately|LogDeliveryConfigurations");
+            "EngineVersion|AZMode|PreferredAvailabilityZones?|PreferredCacheClusterAZs|PreferredMaintenanceWindow"
+                    + "|AutoMinorVersionUpgrade|SnapshottingClusterId|ApplyImmediately");
     private static final int MAX_BYTES = 8 << 10;
 
     SdkPojo create(RequestContext context, SdkPojo request) {

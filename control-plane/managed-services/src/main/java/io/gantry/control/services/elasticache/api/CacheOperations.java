@@ -9,10 +9,13 @@ import static io.gantry.control.services.engines.api.RowKind.INVALID;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.engines.api.ServerRequests;
+import io.gantry.control.services.kms.api.KeyMembers;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.AddTagsToResourceRequest;
@@ -111,7 +114,8 @@ public final class CacheOperations {
         var group = GROUPS.resource();
         String modes = "ClusterMode=disabled TransitEncryptionMode=required";
         configures(
-                service.write(CreateReplicationGroupRequest.class, api::create).creates(group),
+                KeyMembers.onlyManaged(service.write(CreateReplicationGroupRequest.class, api::create), "KmsKeyId")
+                        .creates(group),
                 modes + " NumNodeGroups=1 NetworkType=ipv4");
         configures(
                 service.write(ModifyReplicationGroupRequest.class, api::modify).on(group), modes);
@@ -126,11 +130,19 @@ public final class CacheOperations {
                 .rejects("RetainPrimaryCluster");
     }
 
+    private static @Nullable String logViolation(SdkPojo request) {
+        return RequestMembers.structures(request, "LogDeliveryConfigurations").stream()
+                        .allMatch(each -> Objects.equals(RequestMembers.valueOf(each, "Enabled"), false))
+                ? null
+                : "Gantry does not deliver the logs of a cache. Remove LogDeliveryConfigurations.";
+    }
+
     /** Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between. */
     private static void configures(Operation<?> operation, String fixed) {
         operation
                 .otherMembers(CacheApi.MEMBERS)
                 .sensitive("AuthToken")
+                .rejectsIf("LogDeliveryConfigurations", "disabled ones", (_, request) -> logViolation(request))
                 .on(PARAMETER_GROUPS.kind().resource());
         if (operation.name().startsWith("Create")) {
             operation.on(SUBNET_GROUPS.kind().resource()).on(CacheResources.SNAPSHOTS.resource());

@@ -21,6 +21,7 @@ import io.gantry.control.services.engines.api.RowKind;
 import io.gantry.control.services.engines.core.RowIds;
 import io.gantry.control.services.engines.core.ServerSnapshots;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.kms.api.KeyMembers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -43,11 +44,10 @@ final class CacheSnapshotApi {
 
     static void declare(ServiceApi service) {
         var snapshot = SNAPSHOTS.resource();
-        service.write(CreateSnapshotRequest.class, CacheSnapshotApi::create)
+        KeyMembers.onlyManaged(service.write(CreateSnapshotRequest.class, CacheSnapshotApi::create), "KmsKeyId")
                 .creates(snapshot)
                 .on(CLUSTERS.resource())
-                .on(GROUPS.resource())
-                .withoutEffect("KmsKeyId");
+                .on(GROUPS.resource());
         service.read(DescribeSnapshotsRequest.class, CacheSnapshotApi::describe)
                 .on(snapshot)
                 .withoutEffect("ShowNodeGroupConfig");

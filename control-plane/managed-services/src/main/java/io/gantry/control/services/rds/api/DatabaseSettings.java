@@ -42,7 +42,7 @@ final class DatabaseSettings {
                     + "|ApplyImmediately|PreferredMaintenanceWindow|MaxAllocatedStorage"
                     + "|(Source|Target)DB(Instance|Cluster)Identifier|SourceDb(i|Cluster)ResourceId|Restore(To)?Time|UseLatestRestorableTime",
             "AvailabilityZones?|AutoMinorVersionUpgrade|LicenseModel|Iops|StorageThroughput|StorageType"
-                    + "|OptionGroupName|KmsKeyId|Monitoring.*|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*"
+                    + "|OptionGroupName|MonitoringRoleArn|PromotionTier|DatabaseInsightsMode|.*PerformanceInsights.*"
                     + "|CACertificateIdentifier|CertificateRotationRestart|EngineLifecycleSupport|BackupTarget|DedicatedLogVolume"
                     + "|AllowMajorVersionUpgrade|DBInstanceParameterGroupName|UseDefaultProcessorFeatures|EnableHttpEndpoint");
 

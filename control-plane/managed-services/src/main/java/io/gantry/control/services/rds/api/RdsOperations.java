@@ -20,6 +20,7 @@ import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.api.RowKind;
 import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.kms.api.KeyMembers;
 import io.gantry.control.services.rds.core.RdsEngine;
 import java.util.List;
 import java.util.Objects;
@@ -189,8 +190,20 @@ public final class RdsOperations {
         if (!operation.name().startsWith("Modify")) {
             operation.on(SUBNET_GROUPS.kind().resource());
         }
+        if (operation.name().matches("Create.*|RestoreDBCluster.*")) {
+            KeyMembers.onlyManaged(operation, "KmsKeyId");
+        }
+        if (!operation.name().startsWith("RestoreDBInstance")) {
+            operation.rejectsIf("MonitoringInterval", "0", (_, request) -> monitoringViolation(request));
+        }
         RdsConditions.addSettings(operation);
         ServerRequests.only(operation.otherMembers(DatabaseSettings.MEMBERS), "NetworkType", "IPV4");
+    }
+
+    private static @Nullable String monitoringViolation(SdkPojo request) {
+        return RequestMembers.valueOf(request, "MonitoringInterval") instanceof Integer seconds && seconds > 0
+                ? "Gantry does not deliver the metrics of Enhanced Monitoring. Set MonitoringInterval to 0."
+                : null;
     }
 
     private static void groups(ServiceApi service) {
