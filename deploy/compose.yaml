@@ -35,6 +35,8 @@ x-worker-settings: &worker-settings
   GANTRY_MEMORY: ${GANTRY_WORKER_MEMORY:-1024}
   # Tasks cannot reach a worker in another network than theirs: no metadata and no task roles here.
   GANTRY_METADATA_PORT: 0
+  # Such a worker cannot filter the machine's packets either, so it publishes ports on the loopback.
+  GANTRY_HOST_PORT_RANGES: 127.0.0.0/8
 
 services:
   n1:

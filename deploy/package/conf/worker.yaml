@@ -51,6 +51,9 @@ credentials-file: /etc/gantry/credentials
 # MiB of the machine's memory that tasks may not have; counts if memory is not set.
 #reserved-memory: 0
 
+# Who may call the ports of tasks in network mode bridge or host, besides the installation.
+#host-port-ranges: [192.168.1.0/24]
+
 # Ports that tasks may not have: 22 or 53/udp.
 #reserved-ports:
 #  - 22

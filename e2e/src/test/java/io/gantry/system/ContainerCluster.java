@@ -144,6 +144,7 @@ final class ContainerCluster implements AutoCloseable {
         settings.put("GANTRY_CPU", "1024");
         settings.put("GANTRY_MEMORY", "1024");
         settings.put("GANTRY_METADATA_PORT", "0");
+        settings.put("GANTRY_HOST_PORT_RANGES", "127.0.0.0/8");
         settings.put("GANTRY_ATTRIBUTES", Api.WORKER_NAME + '=' + id);
         return member.withEnv(settings);
     }

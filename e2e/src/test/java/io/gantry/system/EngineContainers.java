@@ -50,6 +50,17 @@ final class EngineContainers implements AutoCloseable {
         return output;
     }
 
+    /** Builds an image if the machine lacks it. */
+    static void provideImage(String engineAndVersion) throws Exception {
+        var version = Engine.Version.parse(engineAndVersion);
+        if (sh("docker images -q $1", version.localImage()).isEmpty()) {
+            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "images");
+            var built = GantryScript.packed(directory, directory.resolve("home"))
+                    .run("images", "engines", engineAndVersion);
+            assertThat(built.code()).as(built.output()).isZero();
+        }
+    }
+
     /** Starts a container that has no role yet, and builds its image if the machine lacks it. */
     Member start(String engineAndVersion) throws Exception {
         return start(
@@ -60,12 +71,7 @@ final class EngineContainers implements AutoCloseable {
     /** The same with the script of another release. */
     Member start(String engineAndVersion, String script) throws Exception {
         var version = Engine.Version.parse(engineAndVersion);
-        if (sh("docker images -q $1", version.localImage()).isEmpty()) {
-            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "images");
-            var built = GantryScript.packed(directory, directory.resolve("home"))
-                    .run("images", "engines", engineAndVersion);
-            assertThat(built.code()).as(built.output()).isZero();
-        }
+        provideImage(engineAndVersion);
         Engine engine = version.engine();
         String id = sh(
                 "docker run -d --network $1 -u $2 --tmpfs /data:uid=999,size=1500m -e GANTRY_SERVER=test"

@@ -47,6 +47,17 @@ final class ExpressIT {
         var front = create("front", defaults, fetch(back));
         try (HttpClient http = HttpClient.newHttpClient()) {
             Await.PROCESSES.until("the public services", () -> get(http, front).contains("back"));
+            assertThat(get(http, inner))
+                    .as("an internal service, from outside its VPC")
+                    .isEmpty();
+            for (var balancer : elb.describeLoadBalancers().loadBalancers()) {
+                ec2.authorizeSecurityGroupIngress(
+                        r -> r.groupId(balancer.securityGroups().getFirst())
+                                .ipProtocol("tcp")
+                                .fromPort(80)
+                                .toPort(80)
+                                .cidrIp("127.0.0.0/8"));
+            }
             Await.PROCESSES.until(
                     "the internal services", () -> get(http, sibling).contains("inner"));
         } finally {

@@ -21,19 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every example experiment runs from a machine that has only a key, against three of init and join. */
 @Tag("hosts")
 final class FailoverLabOnHostsIT {
-    /** Pressure needs containers. A host's own /sys hides the machine's cgroups. */
-    private static final String ENGINE = """
-        mount --make-rshared /
-        grep ' /sys/fs/cgroup' /proc/mounts | while read -r source target type options _; do
-            mkdir -p "$target"
-            mount -t "$type" -o "$options,rw" "$source" "$target"
-        done
-        setsid dockerd --data-root "$PWD/docker" >dockerd.log 2>&1 &
-        mkdir -p image/bin
-        cp "$(command -v busybox)" image/bin
-        until docker version; do sleep 1; done
-        tar -C image -c . | docker import - gantry.invalid/site
-        """;
 
     private static final String SERVICES = """
         export AWS_DEFAULT_OUTPUT=text
@@ -152,7 +139,7 @@ final class FailoverLabOnHostsIT {
 
     private static void install(Hosts hosts) throws IOException {
         Host first = hosts.get(1);
-        HostsInstallation.MACHINES.forEach(number -> hosts.get(number).shell(ENGINE));
+        HostsInstallation.MACHINES.forEach(number -> hosts.get(number).startContainerEngine());
         String printed = first.run(JoinIT.setUp(first, "init --balancer-range 10.0.0.224/28"));
         for (int number : HostsInstallation.MACHINES) {
             Host host = hosts.get(number);
@@ -185,5 +172,6 @@ final class FailoverLabOnHostsIT {
                 ca.toString(),
                 "AWS_SHARED_CREDENTIALS_FILE",
                 key.toString()));
+        client.waiveMissingWireGuard("");
     }
 }

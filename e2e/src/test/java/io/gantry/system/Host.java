@@ -35,6 +35,20 @@ final class Host {
             exit
             """;
 
+    /** A host's own /sys hides the machine's cgroups. */
+    private static final String ENGINE = """
+        mount --make-rshared /
+        grep ' /sys/fs/cgroup' /proc/mounts | while read -r source target type options _; do
+            mkdir -p "$target"
+            mount -t "$type" -o "$options,rw" "$source" "$target"
+        done
+        setsid dockerd --data-root "$PWD/docker" >dockerd.log 2>&1 &
+        mkdir -p image/bin
+        cp "$(command -v busybox)" image/bin
+        until docker version; do sleep 1; done
+        tar -C image -c . | docker import - gantry.invalid/site
+        """;
+
     final Path directory;
     final String address;
 
@@ -118,6 +132,20 @@ final class Host {
                 echo 'nameserver %s' >/etc/resolv.conf
                 echo '127.0.0.1 localhost' >/etc/hosts
                 """.formatted(nameServer));
+    }
+
+    /** Starts Docker, with BusyBox as the image gantry.invalid/site. */
+    void startContainerEngine() {
+        shell(ENGINE);
+    }
+
+    /** What the operator does if the kernel has no WireGuard. {@code login} points the shell at the installation. */
+    void waiveMissingWireGuard(String login) {
+        if (attempt("unshare", "--net", "ip", "link", "add", "probe", "type", "wireguard")
+                        .code()
+                != 0) {
+            shell(login + '\n' + String.join(" ", gantry("waivers", "add", "traffic-encryption")));
+        }
     }
 
     /** The start of a command line that runs in this host's network, and in none of its other namespaces. */

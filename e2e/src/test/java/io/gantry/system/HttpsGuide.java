@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Runs the blocks of "From three servers to HTTPS", each on the host that its first line names. */
 final class HttpsGuide {
@@ -27,6 +28,24 @@ final class HttpsGuide {
     /** Changes the text of later commands. */
     synchronized void replace(String text, String replacement) {
         replacements.put(text, replacement);
+    }
+
+    /** Creates the installation, and copies its tokens into the later commands. */
+    void init() {
+        String printed = run("gantry init");
+        for (String role : List.of("node", "worker")) {
+            String token = Pattern.compile(role + "\\.\\S{20,}")
+                    .matcher(printed)
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group();
+            assertThat(printed)
+                    .contains(
+                            "gantry join 192.0.2.10:8700 --token %s --peer-range 192.0.2.10/32,198.51.100.10/32,203.0.113.10/32"
+                                    .formatted(token));
+            replace(role + ".…", token);
+        }
     }
 
     /** Runs the only block that contains a text. Requires the output that the page shows, if it shows one. */

@@ -93,20 +93,7 @@ final class HttpsGuideIT {
     }
 
     private void install() throws IOException {
-        String printed = guide.run("gantry init");
-        for (String role : List.of("node", "worker")) {
-            String token = Pattern.compile(role + "\\.\\S{20,}")
-                    .matcher(printed)
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group();
-            assertThat(printed)
-                    .contains(
-                            "gantry join 192.0.2.10:8700 --token %s --peer-range 192.0.2.10/32,198.51.100.10/32,203.0.113.10/32"
-                                    .formatted(token));
-            guide.replace(role + ".…", token);
-        }
+        guide.init();
         Host third = servers.getLast();
         Host.Daemon webServer = third.start("httpd", "busybox", "httpd", "-f", "-p", "443");
         String finding = "busybox \\(pid %s\\) holds TCP 443 of 203.0.113.10";
@@ -118,6 +105,7 @@ final class HttpsGuideIT {
         Pattern reported = Pattern.compile(finding.formatted("\\d+"));
         SLOWLY.value("the finding in the status", () -> operate("gantry status"), reported.asPredicate());
         webServer.stop();
+        first().waiveMissingWireGuard(". ./variables");
     }
 
     private String join(Host server) {

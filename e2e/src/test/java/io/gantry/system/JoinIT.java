@@ -162,6 +162,7 @@ final class JoinIT {
 
     private void runTask() {
         assertThat(registeredWorkers()).isEqualTo("3");
+        first.waiveMissingWireGuard("");
         aws("ecs register-task-definition --cli-input-json " + DEFINITION.replaceAll("\\s", ""));
         String subnet = aws("ec2 describe-subnets --query Subnets[0].SubnetId");
         String task = aws(

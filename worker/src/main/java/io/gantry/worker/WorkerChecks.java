@@ -10,6 +10,7 @@ import io.gantry.worker.doctor.CheckRounds;
 import io.gantry.worker.doctor.HostChecks;
 import io.gantry.worker.doctor.HostChecks.ContainerEngineUse;
 import io.gantry.worker.doctor.ListenerChecks;
+import io.gantry.worker.network.HostPortFilter;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.session.KnownNodes;
 import java.net.URI;
@@ -38,11 +39,12 @@ public final class WorkerChecks implements AutoCloseable {
             KnownNodes nodes,
             WorkerLogic logic,
             @Nullable VpcNetworks networks,
+            HostPortFilter hostPorts,
             @Nullable String agentId) {
         ContainerEngineUse engine = agentId == null ? ContainerEngineUse.NONE : ContainerEngineUse.REQUIRED;
         Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
         var parts = new CheckRounds.Parts(
-                () -> cheapFindings(checks.get(), listeners(config), networks),
+                () -> cheapFindings(checks.get(), listeners(config), networks, hostPorts),
                 () -> checks.get().costly(),
                 () -> checks.get().apiProbes(),
                 () -> namespaces(logic, networks, agentId),
@@ -52,8 +54,12 @@ public final class WorkerChecks implements AutoCloseable {
     }
 
     private static List<Finding> cheapFindings(
-            HostChecks checks, ListenerChecks listeners, @Nullable VpcNetworks networks) {
-        return Stream.of(checks.cheap(), listeners.run(), networks == null ? List.<Finding>of() : networks.findings())
+            HostChecks checks, ListenerChecks listeners, @Nullable VpcNetworks networks, HostPortFilter hostPorts) {
+        return Stream.of(
+                        checks.cheap(),
+                        listeners.run(),
+                        hostPorts.findings(),
+                        networks == null ? List.<Finding>of() : networks.findings())
                 .flatMap(List::stream)
                 .toList();
     }

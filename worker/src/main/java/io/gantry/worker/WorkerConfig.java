@@ -5,6 +5,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.http.CaBundle;
 import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.HostPort;
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.Resources;
 import io.gantry.worker.docker.image.ContainerEngineAuth;
 import io.gantry.worker.docker.image.ImageSettings;
@@ -14,6 +15,7 @@ import io.gantry.worker.efs.SharedDirectory;
 import io.gantry.worker.endpoints.EndpointSettings;
 import io.gantry.worker.endpoints.metrics.MetricsSettings;
 import io.gantry.worker.lookup.LookupSettings;
+import io.gantry.worker.network.HostPortSettings;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.volume.VolumeSettings;
@@ -49,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param lookups where files of variables and passwords of registries are
  * @param gpus ids of the graphics processors that the machine offers to tasks
  * @param network for tasks in network mode awsvpc
+ * @param hostPortRanges who may call the host ports of tasks, besides the installation
  * @param forbidden what tasks may not have of this machine
  * @param allowsWorkerFaults whether an experiment may take the whole worker down
  * @param efs the shared file system that holds EFS file systems
@@ -75,6 +78,7 @@ public record WorkerConfig(
         LookupSettings lookups,
         List<String> gpus,
         NetworkSettings network,
+        List<IpRange> hostPortRanges,
         Set<HostAccess> forbidden,
         boolean allowsWorkerFaults,
         SharedDirectory efs,
@@ -131,6 +135,7 @@ public record WorkerConfig(
             "BALANCER_RANGE",
             "BALANCER_ADDRESSES",
             "DNS_LISTENER",
+            "HOST_PORT_RANGES",
             "ENGINE_AUTH_TYPE",
             "ENGINE_AUTH_DATA",
             "IMAGE_PULL_INACTIVITY_TIMEOUT",
@@ -222,6 +227,7 @@ public record WorkerConfig(
                         settings.list("ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings),
+                HostPortSettings.ranges(settings),
                 forbidden(settings),
                 settings.flag("ALLOW_WORKER_FAULTS", true),
                 settings.isSet("EFS_DIR")

@@ -45,12 +45,16 @@ import io.gantry.worker.fence.Guard;
 import io.gantry.worker.journal.Journal;
 import io.gantry.worker.journal.JournalException;
 import io.gantry.worker.linux.ClockAccuracy;
+import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.logs.AwsLogsRuntime;
 import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
 import io.gantry.worker.logs.SpoolShipper;
 import io.gantry.worker.lookup.Lookups;
 import io.gantry.worker.lookup.OwnInstallation;
+import io.gantry.worker.network.HostNetwork;
+import io.gantry.worker.network.HostPortFilter;
+import io.gantry.worker.network.HostPortSettings;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.process.ProcessRuntime;
@@ -80,6 +84,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -88,6 +93,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,12 +127,14 @@ final class WorkerParts implements AutoCloseable {
     private final @Nullable EndpointServer endpoints;
     private final Volumes volumes;
     private final LogLosses logLosses = new LogLosses();
-    private volatile boolean usesContainerEngine;
+    private final boolean usesContainerEngine;
     private final List<Path> watchedDirectories = new ArrayList<>();
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
     private volatile @Nullable VpcNetworks networks;
     private @Nullable BalancerHost balancers;
+    private final HostPortFilter hostPorts;
+    private volatile Function<Set<ContainerKey>, LongPredicate> processes = _ -> _ -> false;
     private @Nullable SharedDirectoryMonitor efs;
     private @Nullable WorkerChecks checks;
     private @Nullable FaultInjector faults;
@@ -144,6 +153,12 @@ final class WorkerParts implements AutoCloseable {
         }
         journal = openJournal(config);
         nodes = knownNodes(config);
+        usesContainerEngine = switch (config.engine()) {
+            case DOCKER -> true;
+            case PROCESS -> false;
+            case AUTO -> ContainerEngineDetector.isLikely() && DockerConnection.available();
+        };
+        hostPorts = hostPortFilter();
         storedCredentials = new StoredCredentials(config.dataDirectory().resolve("roles"), this::state);
         credentials = storedCredentials.store();
         endpoints = config.local().port() == 0 ? null : endpoints(journal);
@@ -226,6 +241,20 @@ final class WorkerParts implements AutoCloseable {
         return current == null ? null : current.statistics(key);
     }
 
+    private HostPortFilter hostPortFilter() {
+        String lacks = usesContainerEngine && !DockerConnection.isLocal()
+                ? "a container engine on the same machine"
+                : HostNetwork.lacksForFilter();
+        boolean trial = !Syscalls.isRoot()
+                && config.endpoints().stream().allMatch(node -> node.getHost().matches("localhost|127\\.[0-9.]+"));
+        return new HostPortFilter(
+                HostPortSettings.of(config.hostPortRanges(), lacks, trial),
+                journal.identity().agentId(),
+                config.dataDirectory().resolve("host-ports.json"),
+                nodes::current,
+                new HostPortFilter.Containers(this::state, usesContainerEngine, keys -> processes.apply(keys)));
+    }
+
     private @Nullable VpcNetworks vpcNetworks() {
         return config.network().mode() == NetworkSettings.Mode.DISABLED
                 ? null
@@ -283,6 +312,7 @@ final class WorkerParts implements AutoCloseable {
                 nodes,
                 tasks,
                 networks,
+                hostPorts,
                 usesContainerEngine ? journal.identity().agentId() : null);
         faults = new FaultInjector(
                 config.dataDirectory(),
@@ -291,6 +321,7 @@ final class WorkerParts implements AutoCloseable {
         tasks.sendFaultsTo(faults::update);
         faults.start();
         tasks.begin(found);
+        loop.run(hostPorts::start);
         new PeriodicCleanup(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
         log.atInfo()
                 .addKeyValue("engine", containers.version())
@@ -323,8 +354,14 @@ final class WorkerParts implements AutoCloseable {
                     tasks::report,
                     tasks::isConnected,
                     new SpoolShipper(new LogsClient(logsTransport, nodes.endpoints()), accessKey(config)));
-            tasks.sendNetworksTo(balancers::update);
         }
+        BalancerHost host = balancers;
+        tasks.sendNetworksTo(message -> {
+            hostPorts.update(message.hostPorts());
+            if (host != null) {
+                host.update(message);
+            }
+        });
         efs = new SharedDirectoryMonitor(
                 config.efs(), mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted), tasks::report);
         tasks.sendDeletionsTo(efs::delete);
@@ -372,19 +409,17 @@ final class WorkerParts implements AutoCloseable {
                 credentials::get,
                 authorities);
         TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks.tasks();
-        boolean engine = switch (config.engine()) {
-            case DOCKER -> true;
-            case PROCESS -> false;
-            case AUTO -> ContainerEngineDetector.isLikely() && DockerConnection.available();
-        };
-        if (!engine && !config.forbidden().isEmpty()) {
+        if (!usesContainerEngine && !config.forbidden().isEmpty()) {
             throw new IllegalStateException(
                     "this worker %s, which needs Docker or Podman: the process engine does not isolate tasks"
                             .formatted(Collections.min(config.forbidden()).prohibition()));
         }
-        usesContainerEngine = engine;
-        if (!engine) {
-            return new ProcessRuntime(config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
+
+        if (!usesContainerEngine) {
+            var plain = new ProcessRuntime(
+                    config.dataDirectory().resolve("processes"), injected, needs, vpcs, hostPorts, events);
+            processes = plain::processesOf;
+            return plain;
         }
         var settings = new DockerSettings(
                 journal.identity().agentId(),
@@ -392,12 +427,15 @@ final class WorkerParts implements AutoCloseable {
                 config.pullBehavior(),
                 config.images(),
                 vpcs,
+                hostPorts,
                 volumes,
                 config.attributes().get(FARGATE_POOL + ".runtime"),
                 config.efs(),
                 config.dataDirectory().toAbsolutePath().resolve("firelens"),
                 this::containerInstanceArn);
-        return DockerRuntime.connect(settings, injected, needs, logLosses, events);
+        DockerRuntime docker = DockerRuntime.connect(settings, injected, needs, logLosses, events);
+        processes = docker::processesOf;
+        return docker;
     }
 
     static Supplier<AccessKey> accessKey(WorkerConfig config) {
@@ -416,6 +454,7 @@ final class WorkerParts implements AutoCloseable {
             attributes.put(AcsMessage.GantryVolumeMessage.CEPH_POOL, pool);
         }
         attributes.putAll(config.attributes());
+        attributes.putAll(hostPorts.settings().attributes(config.endpoints().getFirst()));
         config.forbidden().forEach(access -> attributes.put(access.attribute(), "false"));
         List<String> capabilities = new ArrayList<>(Machine.capabilities());
         capabilities.addAll(containers.capabilities());
@@ -568,6 +607,7 @@ final class WorkerParts implements AutoCloseable {
             efs.close();
         }
         loop.close();
+        hostPorts.close();
         if (balancers != null) {
             balancers.close();
         }

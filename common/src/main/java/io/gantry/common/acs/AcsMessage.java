@@ -6,6 +6,7 @@ import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.fault.DesiredFault;
 import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.model.FileSystemKey;
+import io.gantry.common.model.HostPortAccess;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.patch.MergePatch;
@@ -430,10 +431,11 @@ public sealed interface AcsMessage {
 
     /**
      * The full desired state of all VPCs in which the worker has tasks or balancer nodes, and of those nodes. Workers
-     * with the attribute {@link VpcNetwork#MODE_ATTRIBUTE} get it as {@link GantryNetworkPatchMessage}s, never as a
-     * frame of its own.
+     * with the attribute {@link VpcNetwork#MODE_ATTRIBUTE} or {@link HostPortAccess#MODE_ATTRIBUTE} get it as
+     * {@link GantryNetworkPatchMessage}s, never as a frame of its own.
      *
      * @param challenges the responses to ACME's HTTP challenges, by token
+     * @param hostPorts null unless the worker filters them
      * @param sequence the number of the last command of the state that it was rendered from
      */
     record GantryNetworkMessage(
@@ -442,6 +444,7 @@ public sealed interface AcsMessage {
             DnsConfig dns,
             List<ServiceConnectNamespace> serviceConnect,
             Map<String, String> challenges,
+            @Nullable HostPortAccess hostPorts,
             long sequence)
             implements AcsMessage {
         public GantryNetworkMessage(
@@ -450,7 +453,7 @@ public sealed interface AcsMessage {
                 DnsConfig dns,
                 List<ServiceConnectNamespace> serviceConnect,
                 long sequence) {
-            this(vpcs, balancers, dns, serviceConnect, Map.of(), sequence);
+            this(vpcs, balancers, dns, serviceConnect, Map.of(), null, sequence);
         }
 
         public GantryNetworkMessage {
@@ -460,7 +463,7 @@ public sealed interface AcsMessage {
         }
 
         public GantryNetworkMessage withSequence(long changed) {
-            return new GantryNetworkMessage(vpcs, balancers, dns, serviceConnect, challenges, changed);
+            return new GantryNetworkMessage(vpcs, balancers, dns, serviceConnect, challenges, hostPorts, changed);
         }
     }
 

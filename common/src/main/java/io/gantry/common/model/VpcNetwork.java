@@ -2,6 +2,7 @@ package io.gantry.common.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,15 @@ public record VpcNetwork(
         List<Balancer> balancers,
         @Nullable Encryption encryption,
         boolean foreign,
-        List<Peering> peerings) {
+        List<Peering> peerings,
+        List<SubnetAcl> acls) {
+
+    public VpcNetwork {
+        acls = Objects.requireNonNullElse(acls, List.of());
+    }
+
     public VpcNetwork(String id, int vni, List<String> cidrs, List<Interface> interfaces, List<Group> groups) {
-        this(id, vni, cidrs, interfaces, groups, List.of(), null, false, List.of());
+        this(id, vni, cidrs, interfaces, groups, List.of(), null, false, List.of(), List.of());
     }
 
     public VpcNetwork(
@@ -36,28 +43,35 @@ public record VpcNetwork(
             List<Interface> interfaces,
             List<Group> groups,
             List<Balancer> balancers) {
-        this(id, vni, cidrs, interfaces, groups, balancers, null, false, List.of());
+        this(id, vni, cidrs, interfaces, groups, balancers, null, false, List.of(), List.of());
     }
 
     public VpcNetwork withBalancers(List<Balancer> changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings, acls);
     }
 
     public VpcNetwork withInterfaces(List<Interface> changed, List<Group> theirGroups) {
-        return new VpcNetwork(id, vni, cidrs, changed, theirGroups, balancers, encryption, foreign, peerings);
+        return new VpcNetwork(id, vni, cidrs, changed, theirGroups, balancers, encryption, foreign, peerings, acls);
     }
 
     public VpcNetwork withEncryption(List<Interface> changed, Encryption added) {
-        return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added, foreign, peerings);
+        return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added, foreign, peerings, acls);
     }
 
     public VpcNetwork withForeign(boolean changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, changed, peerings);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, changed, peerings, acls);
     }
 
     public VpcNetwork withPeerings(List<Peering> changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, changed);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, changed, acls);
     }
+
+    public VpcNetwork withAcls(List<SubnetAcl> changed) {
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, peerings, changed);
+    }
+
+    /** A subnet whose network ACL denies all traffic in at least one direction. */
+    public record SubnetAcl(String subnetCidr, boolean allowsInbound, boolean allowsOutbound) {}
 
     /** A connection to another VPC. A worker with tasks in either gets the state of both. */
     public record Peering(String vpcId, List<PeerRoute> routes) {}
@@ -92,6 +106,9 @@ public record VpcNetwork(
 
     /** The attribute with the CIDR from which a worker's tasks get public addresses. */
     public static final String PUBLIC_RANGE_ATTRIBUTE = "gantry.network.public-range";
+
+    /** The attribute that names what keeps a worker from enforcing security groups, unless it may do without. */
+    public static final String LACKS_ATTRIBUTE = "gantry.lacks.security-groups";
 
     /** The attribute with {@code enforced} or {@code emulated}; absent without awsvpc. */
     public static final String MODE_ATTRIBUTE = "gantry.network.mode";

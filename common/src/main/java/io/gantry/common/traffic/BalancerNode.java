@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id also the owner of the node's interface in the balancer's {@link VpcNetwork}
  * @param address the balancer's own; empty if this node serves only the worker's addresses
- * @param ingress the inbound rules of the balancer's security groups
+ * @param ingress the rules that admit clients outside the VPC
  * @param nodes the ids of all nodes of the balancer
  * @param config without listeners if the node is about to be removed
  * @param shared null if it is not served on the worker's addresses

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
         name = "waivers",
         description = {
             "Accept what Gantry rejects, without effect.",
-            "A waiver names a member of a request, or a CloudFormation type or property, as the error does. It applies to all accounts at once."
+            "A waiver names a member of a request, a CloudFormation type or property, or something that hosts lack, as the error does. It applies to all accounts at once."
         })
 public final class WaiversCommand implements Callable<Integer> {
     @Mixin

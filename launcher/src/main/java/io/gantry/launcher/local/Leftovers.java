@@ -11,6 +11,7 @@ import io.gantry.worker.docker.connection.ContainerEngineDetector;
 import io.gantry.worker.efs.EfsMounts;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
+import io.gantry.worker.network.HostPortFilter;
 import io.gantry.worker.volume.VolumeSettings;
 import io.gantry.worker.volume.VolumeStore;
 import java.io.IOException;
@@ -161,6 +162,10 @@ public final class Leftovers {
         for (Worker worker : workers) {
             try {
                 DataPlane.remove(worker.tunnelPort());
+                String agent = agentId(worker);
+                if (agent != null) {
+                    HostPortFilter.remove(agent);
+                }
             } catch (IOException failure) {
                 throw new Failure(
                         "Cannot remove the VPC networks of %s: %s".formatted(worker.name(), failure.getMessage()),

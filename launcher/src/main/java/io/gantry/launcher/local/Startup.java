@@ -2,6 +2,7 @@ package io.gantry.launcher.local;
 
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.HostNetwork;
 import java.nio.file.Files;
 import java.util.List;
@@ -57,7 +58,10 @@ public final class Startup {
         new LocalMachines(installation, supervisor).startAll();
         String obstacle = expected == 0 ? null : HostNetwork.unsupportedReason();
         if (obstacle != null) {
-            progress.done("awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
+            progress.done(
+                    Syscalls.isRoot()
+                            ? "the workers take no awsvpc task and no load balancer: " + obstacle
+                            : "awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
         }
     }
 

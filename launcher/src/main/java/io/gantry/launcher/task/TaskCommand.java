@@ -1,5 +1,6 @@
 package io.gantry.launcher.task;
 
+import io.gantry.common.model.HostPortAccess;
 import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.client.Finder;
 import io.gantry.launcher.options.JsonOption;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -67,17 +69,21 @@ public final class TaskCommand implements Callable<Integer> {
         Worker      %s (%s), agent %s
         Reserved    %s CPU units, %s MiB
         """.formatted(
-                        task.taskArn(),
-                        ShortText.shortName(task.taskDefinitionArn()),
-                        TerminalText.line(task.group()),
-                        TerminalText.line(task.lastStatus()),
-                        task.desiredStatus(),
-                        task.healthStatusAsString(),
-                        TerminalText.line(worker),
-                        ShortText.shortName(task.containerInstanceArn()),
-                        String.valueOf(task.connectivityAsString()).toLowerCase(Locale.ROOT),
-                        TerminalText.line(task.cpu()),
-                        TerminalText.line(task.memory()));
+                                task.taskArn(),
+                                ShortText.shortName(task.taskDefinitionArn()),
+                                TerminalText.line(task.group()),
+                                TerminalText.line(task.lastStatus()),
+                                task.desiredStatus(),
+                                task.healthStatusAsString(),
+                                TerminalText.line(worker),
+                                ShortText.shortName(task.containerInstanceArn()),
+                                String.valueOf(task.connectivityAsString()).toLowerCase(Locale.ROOT),
+                                TerminalText.line(task.cpu()),
+                                TerminalText.line(task.memory()))
+                + task.attributes().stream()
+                        .filter(attribute -> HostPortAccess.TASK_ATTRIBUTE.equals(attribute.name()))
+                        .map(attribute -> "Open to     " + TerminalText.line(attribute.value()) + '\n')
+                        .collect(Collectors.joining());
     }
 
     private static List<ServiceEvent> events(ClusterReader reader, String cluster, Task task) {

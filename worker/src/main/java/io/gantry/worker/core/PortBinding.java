@@ -1,5 +1,7 @@
 package io.gantry.worker.core;
 
+import io.gantry.common.model.HostPort;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,14 @@ public record PortBinding(
 
     public static PortBinding range(String bindIP, PortRange container, PortRange host, String protocol) {
         return new PortBinding(bindIP, 0, 0, protocol, container.toString(), host.toString());
+    }
+
+    /** The ports of this machine that some bindings take. */
+    public static List<HostPort> hostPorts(List<PortBinding> bindings) {
+        return bindings.stream()
+                .flatMap(PortBinding::single)
+                .map(each -> HostPort.parse(each.hostPort() + "/" + each.protocol()))
+                .toList();
     }
 
     /** The same port by port. */

@@ -21,6 +21,7 @@ final class PortRedirects {
     private final Shell shell;
     private final String table;
     private final String destination;
+    private final boolean hidesTargets;
     private @Nullable List<BoundPort> applied;
     private long renewAtNanos;
 
@@ -36,6 +37,7 @@ final class PortRedirects {
 
     PortRedirects(@Nullable Path namespace, @Nullable String address, Duration renewal) {
         this.renewal = renewal;
+        hidesTargets = address != null;
         String family = address != null && address.contains(":") ? "ip6" : "ip";
         shell = new Shell(namespace);
         table = family + " gantry_redirects" + (address == null ? "" : '_' + address.replaceAll("[.:]", "_"));
@@ -69,6 +71,17 @@ final class PortRedirects {
                           chain own { type nat hook output priority -111; %2$s th dport @active jump ports; }
                         }
                         """.formatted(table, destination));
+        if (hidesTargets) {
+            script.append("add chain %s direct { type filter hook input priority -10; }\n".formatted(table));
+            // Other machines call the listener's own port.
+            ports.forEach(port -> script.append(
+                    "add rule %s direct iif != lo %s %s dport %d ct state new ct status & dnat == 0 drop\n"
+                            .formatted(
+                                    table,
+                                    destination,
+                                    port.udp() ? "udp" : "tcp flags syn / syn,ack tcp",
+                                    port.port())));
+        }
         for (BoundPort port : ports) {
             script.append("add rule %s ports %s dport %d dnat to :%d\n"
                     .formatted(

@@ -8,9 +8,11 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.docker.connection.DockerErrors;
 import io.gantry.worker.runtime.ContainerNames;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,12 +33,14 @@ final class BridgePauses {
     private final DockerClient client;
     private final PauseContainers pauses;
     private final TaskNetworks networks;
+    private final HostPortGuard guard;
     private final ContainerEngineKind kind;
 
-    BridgePauses(DockerClient client, PauseContainers pauses, TaskNetworks networks, ContainerEngineKind kind) {
+    BridgePauses(DockerClient client, PauseContainers pauses, DockerSettings settings, ContainerEngineKind kind) {
         this.client = client;
         this.pauses = pauses;
-        this.networks = networks;
+        networks = settings.networks();
+        guard = settings.hostPorts();
         this.kind = kind;
     }
 
@@ -81,11 +85,13 @@ final class BridgePauses {
      * Retries with new dynamic ports. A fixed one may belong to the pause container of a task that has just stopped.
      */
     private String start(AcsTask task, AcsContainer container, CreateContainerCmd original, HostPorts hostPorts)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         PauseImage.provide(client);
         String name = networkHolder(task, container.name());
         for (int attempt = 1; ; attempt++) {
-            String id = pauses.create(name, command(task, name, original, PortPlan.of(container, hostPorts)));
+            PortPlan ports = PortPlan.of(container, hostPorts, guard.bindAddress());
+            guard.restrict(new ContainerKey(task.arn(), container.name()), ports.hostPorts(false));
+            String id = pauses.create(name, command(task, name, original, ports));
             try {
                 pauses.start(id);
                 return id;

@@ -88,7 +88,7 @@ final class ContainerCreator {
         this.settings = settings;
         this.planner = planner;
         this.pauses = pauses;
-        bridgePauses = new BridgePauses(client, pauses, settings.networks(), kind);
+        bridgePauses = new BridgePauses(client, pauses, settings, kind);
         this.accounts = accounts;
         this.cgroups = cgroups;
         volumes = new DockerVolumes(client, settings.agentId());
@@ -108,10 +108,13 @@ final class ContainerCreator {
         requireGpuRuntime(ResourcePlan.gpus(task, container));
         TaskNetworks.Addresses vpc =
                 TaskNetworks.isAwsvpc(task) ? settings.networks().await(task) : null;
-        PortPlan ports = vpc == null ? PortPlan.of(container, hostPorts) : PortPlan.none();
-        if (ports.hasRanges() || (vpc == null && PortPlan.keepsDynamicPorts(container))) {
+        PortPlan ports = vpc == null
+                ? PortPlan.of(container, hostPorts, settings.hostPorts().bindAddress())
+                : PortPlan.none();
+        if (ports.hasRanges() || (vpc == null && PortPlan.hasDynamicPorts(container))) {
             recreatable.put(order.key(), order);
         }
+        settings.hostPorts().restrict(order.key(), ports.hostPorts("host".equals(task.networkMode())));
         DockerPlanner.TaskResources shared = prepare(task, vpc);
         CreateContainerCmd command = planner.plan(client, task, container, ports, shared);
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);

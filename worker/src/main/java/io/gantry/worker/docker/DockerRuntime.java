@@ -35,6 +35,7 @@ import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.StageWork;
 import io.gantry.worker.runtime.TaskVolumes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,8 +46,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -422,6 +425,20 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public String guardTarget(String runtimeId) {
         return "cgroup " + runtimeId;
+    }
+
+    /** Tells whether a process belongs to one of some running containers. */
+    public LongPredicate processesOf(Set<ContainerKey> keys) {
+        List<String> ids = keys.stream()
+                .flatMap(key -> Stream.ofNullable(watch.running().get(key)))
+                .toList();
+        return pid -> {
+            try {
+                return ids.stream().anyMatch(Files.readString(Path.of("/proc/" + pid + "/cgroup"))::contains);
+            } catch (IOException exited) {
+                return false;
+            }
+        };
     }
 
     /** Where the engine keeps images and containers; null if that is on another machine. */

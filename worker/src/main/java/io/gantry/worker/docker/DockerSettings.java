@@ -3,6 +3,7 @@ package io.gantry.worker.docker;
 import io.gantry.worker.docker.image.ImageSettings;
 import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.efs.SharedDirectory;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ public record DockerSettings(
         PullBehavior pullBehavior,
         ImageSettings images,
         TaskNetworks networks,
+        HostPortGuard hostPorts,
         TaskVolumes volumes,
         @Nullable String fargateRuntime,
         SharedDirectory efs,
@@ -40,6 +42,7 @@ public record DockerSettings(
                 pullBehavior,
                 ImageSettings.defaults(),
                 TaskNetworks.DISABLED,
+                HostPortGuard.NONE,
                 TaskVolumes.NONE,
                 null,
                 SharedDirectory.NONE,

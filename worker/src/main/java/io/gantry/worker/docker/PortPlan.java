@@ -6,10 +6,12 @@ import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.HostPort;
 import io.gantry.worker.core.PortRange;
 import io.gantry.worker.docker.connection.EngineException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,9 +61,10 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
      * Plans the mappings of {@code container}, on all addresses of both families as Amazon's agent does. Whether the
      * ports of a range are still free when the container begins only the container engine can say.
      *
+     * @param address null for all
      * @throws EngineException if there are not enough consecutive free ports for a range
      */
-    static PortPlan of(AcsContainer container, HostPorts hostPorts) {
+    static PortPlan of(AcsContainer container, HostPorts hostPorts, @Nullable String address) {
         List<ExposedPort> exposed = new ArrayList<>();
         List<String> ranges = new ArrayList<>();
         Ports bindings = new Ports();
@@ -71,12 +74,12 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
             if (text == null) {
                 ExposedPort port = new ExposedPort(orZero(mapping.containerPort()), protocol);
                 exposed.add(port);
-                // Host port 0 leaves the choice to the container engine, from the kernel's ephemeral range.
+                // The worker picks a dynamic port, so that it can restrict it before the container starts.
                 int hostPort = orZero(mapping.hostPort());
-                if (hostPort == 0 && keepsDynamicPorts(container)) {
+                if (hostPort == 0) {
                     hostPort = hostPorts.freeRange(1, protocol);
                 }
-                bindings.bind(port, Ports.Binding.bindPort(hostPort));
+                bindings.bind(port, new Ports.Binding(address, Integer.toString(hostPort)));
                 continue;
             }
             PortRange range = PortRange.parse(text);
@@ -84,19 +87,27 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
             for (int offset = 0; offset < range.size(); offset++) {
                 ExposedPort port = new ExposedPort(range.first() + offset, protocol);
                 exposed.add(port);
-                bindings.bind(port, Ports.Binding.bindPort(first + offset));
+                bindings.bind(port, new Ports.Binding(address, Integer.toString(first + offset)));
             }
             ranges.add(text + '/' + protocol);
         }
         return new PortPlan(exposed, bindings, ranges);
     }
 
-    /** Docker picks new dynamic ports at each start, so the worker picks those that must stay. */
-    static boolean keepsDynamicPorts(AcsContainer container) {
-        AcsContainer.RestartPolicy policy = container.restartPolicy();
-        return policy != null
-                && Boolean.TRUE.equals(policy.enabled())
-                && container.portMappings().stream().anyMatch(one -> orZero(one.hostPort()) == 0);
+    static boolean hasDynamicPorts(AcsContainer container) {
+        return container.portMappings().stream().anyMatch(one -> orZero(one.hostPort()) == 0);
+    }
+
+    /** The ports of the machine that the container takes. */
+    List<HostPort> hostPorts(boolean hostNetwork) {
+        return exposed.stream()
+                .flatMap(port -> hostNetwork
+                        ? Stream.of(port.toString())
+                        : Stream.of(Objects.requireNonNull(
+                                        bindings.getBindings().get(port)))
+                                .map(bound -> bound.getHostPortSpec() + '/' + port.getProtocol()))
+                .map(HostPort::parse)
+                .toList();
     }
 
     private static InternetProtocol protocol(PortMapping mapping) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the nftables table that separates the bridges of a worker's other accounts from each other, from the container
- * engine's default bridge and from VPCs. Published ports stay open, as they are to the LAN.
+ * engine's default bridge and from VPCs. Published ports stay open to them.
  */
 public final class BridgeFilter {
     private final Shell host;
@@ -38,7 +38,7 @@ public final class BridgeFilter {
     /** Separates exactly these accounts; writes only if the table is different. */
     public void reconcile(Collection<String> accounts) throws IOException {
         String script = script(accounts);
-        if (!script.equals(applied) || HostFilter.lacksRules(host, table, script)) {
+        if (!script.equals(applied) || HostFilter.lacksRules(host, "ip", table, script)) {
             host.run(script, "nft", "-f", "-");
             applied = script;
         }

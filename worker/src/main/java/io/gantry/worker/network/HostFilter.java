@@ -73,7 +73,7 @@ final class HostFilter {
     /** Restores what was applied for these routers and is gone. */
     void repair(Map<Uplink, LocalVpc> routers) throws IOException {
         for (var table : tables.entrySet()) {
-            if (lacksRules(host, table.getKey(), table.getValue())) {
+            if (lacksRules(host, "ip", table.getKey(), table.getValue())) {
                 log.atWarn().addKeyValue("table", table.getKey()).log("restoring nftables rules");
                 host.run(table.getValue(), "nft", "-f", "-");
                 deleteUntranslatedFlows(routers);
@@ -87,14 +87,14 @@ final class HostFilter {
     }
 
     /** The scripts add each rule by a statement of its own. */
-    static boolean lacksRules(Shell host, String table, String script) throws IOException {
+    static boolean lacksRules(Shell host, String family, String table, String script) throws IOException {
         long expected =
                 script.lines().filter(line -> line.startsWith("add rule ")).count();
-        return expected > 0 && expected != countRules(host, table);
+        return expected > 0 && expected != countRules(host, family, table);
     }
 
-    private static long countRules(Shell host, String table) throws IOException {
-        return host.outputOrNothing("nft", "--handle", "list", "table", "ip", table)
+    private static long countRules(Shell host, String family, String table) throws IOException {
+        return host.outputOrNothing("nft", "--handle", "list", "table", family, table)
                 .lines()
                 .filter(line -> line.startsWith("\t\t") && line.contains("# handle"))
                 .count();

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.worker.linux.Syscalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,20 +27,45 @@ public final class HostNetwork {
 
     /** Why this process cannot enforce awsvpc; null if it can. */
     public static @Nullable String unsupportedReason() {
-        List<String> missing = Stream.of("ip", "bridge", "nft", "conntrack", "nsenter", "unshare")
-                .filter(tool -> Shell.find(tool) == null)
-                .toList();
+        String lacks = lacksForAwsvpc();
+        return lacks == null ? null : "it needs " + lacks;
+    }
+
+    /** What it lacks for that, in the characters that an attribute may have; null if nothing. */
+    static @Nullable String lacksForAwsvpc() {
+        String missing = Stream.of(
+                        "ip:iproute2",
+                        "bridge:iproute2",
+                        "nft:nftables",
+                        "conntrack:conntrack",
+                        "nsenter:util-linux",
+                        "unshare:util-linux")
+                .map(each -> each.split(":", 2))
+                .filter(tool -> Shell.find(tool[0]) == null)
+                .map(tool -> tool[1])
+                .distinct()
+                .collect(Collectors.joining(" and "));
         if (!missing.isEmpty()) {
-            return "not installed: "
-                    + String.join(", ", missing)
-                    + " (packages iproute2, nftables, conntrack, util-linux)";
+            return missing;
         }
         try {
-            return Shell.HOST.succeeds("", "unshare", "--net", Shell.require("nft"), "add", "table", "ip", "probe")
-                    ? null
-                    : "it needs root, network namespaces and nftables";
-        } catch (IOException failure) {
-            return String.valueOf(failure.getMessage());
+            Shell.HOST.run("", "unshare", "--net", Shell.require("nft"), "add", "table", "ip", "probe");
+            return null;
+        } catch (IOException denied) {
+            return Syscalls.isRoot() ? "network namespaces or a kernel with nftables" : "root";
+        }
+    }
+
+    /** What this process lacks to filter the machine's packets; null if nothing. */
+    public static @Nullable String lacksForFilter() {
+        if (Shell.find("nft") == null) {
+            return "nftables";
+        }
+        try {
+            Shell.HOST.run("add table inet gantry_probe\n", "nft", "--check", "-f", "-");
+            return null;
+        } catch (IOException denied) {
+            return Syscalls.isRoot() ? "CAP_NET_ADMIN or a kernel with nftables" : "root";
         }
     }
 

@@ -71,6 +71,7 @@ final class RouterRules {
             }
         }
         rules.balancers(view);
+        rules.acls(view);
         for (String direction : List.of("iifname", "oifname")) {
             rules.script.append(
                     "insert rule ip vpc egress %s \"up0\" tcp flags & syn == syn tcp option maxseg size set %d\n"
@@ -83,6 +84,26 @@ final class RouterRules {
             rules.encryption(view, mtu);
         }
         return rules.script.toString();
+    }
+
+    /** Network ACLs are stateless, and apply neither inside a subnet nor to DNS and task metadata. */
+    private void acls(LocalVpc view) {
+        if (view.vpc().acls().isEmpty()) {
+            return;
+        }
+        add("chain", "acls { type filter hook forward priority -1; }");
+        for (String service : List.of(TaskNetworks.ENDPOINT_ADDRESS, view.resolver(), "169.254.169.253")) {
+            add("rule", "acls ct status dnat ct original ip daddr " + service + " accept");
+        }
+        for (VpcNetwork.SubnetAcl acl : view.vpc().acls()) {
+            IpRange subnet = IpRange.ipv4(acl.subnetCidr());
+            if (!acl.allowsInbound()) {
+                add("rule", "acls ip daddr %1$s ip saddr != %1$s drop".formatted(subnet));
+            }
+            if (!acl.allowsOutbound()) {
+                add("rule", "acls ip saddr %1$s ip daddr != %1$s drop".formatted(subnet));
+            }
+        }
     }
 
     /** Each packet to a peer needs a route, also a reply. Nothing passes from a peer to a third network. */

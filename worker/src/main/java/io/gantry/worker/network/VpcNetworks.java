@@ -10,6 +10,7 @@ import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerAddress;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
@@ -53,6 +54,9 @@ public final class VpcNetworks implements AutoCloseable {
     private final Tunnel tunnel;
     private final ServiceConnectTasks serviceConnect;
 
+    /** What keeps it from enforcing security groups; null if nothing does, or if it may do without them. */
+    private final @Nullable String lacks;
+
     /** Null if awsvpc is emulated. */
     private final @Nullable DataPlane plane;
 
@@ -86,7 +90,10 @@ public final class VpcNetworks implements AutoCloseable {
         serviceConnect = new ServiceConnectTasks(this.directory.resolve("service-connect"));
         this.endpointPort = endpointPort;
         tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
-        boolean enforced = isEnforced(settings.mode());
+        String missing = settings.mode() == Mode.EMULATED ? null : HostNetwork.lacksForAwsvpc();
+        boolean trial = !Syscalls.isRoot() && tunnel.isLoopback();
+        lacks = trial ? null : missing;
+        boolean enforced = isEnforced(settings.mode(), missing, lacks == null);
         identity = enforced ? identity(tunnel, this.directory.resolve("wireguard.key")) : null;
         plane = enforced ? dataPlane(settings, tunnel, identity) : null;
         String range = settings.balancerRange();
@@ -95,16 +102,19 @@ public final class VpcNetworks implements AutoCloseable {
         }
     }
 
-    private static boolean isEnforced(Mode mode) {
+    private static boolean isEnforced(Mode mode, @Nullable String missing, boolean mayEmulate) {
         String unsupportedReason =
-                mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.unsupportedReason();
+                mode == Mode.EMULATED ? "the setting awsvpc says so" : missing == null ? null : "it needs " + missing;
         if (unsupportedReason != null && mode == Mode.ENFORCED) {
             throw new IllegalStateException("network mode awsvpc cannot be enforced: " + unsupportedReason);
         }
         if (unsupportedReason != null) {
             log.atWarn()
                     .addKeyValue("why", unsupportedReason)
-                    .log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
+                    .log(
+                            mayEmulate
+                                    ? "awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS
+                                    : "this worker takes no awsvpc task and no load balancer");
         }
         return unsupportedReason == null;
     }
@@ -172,6 +182,9 @@ public final class VpcNetworks implements AutoCloseable {
             attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, tunnel.toString());
         } else {
             attributes.put(VpcNetwork.ADDRESS_ATTRIBUTE, tunnel.address());
+        }
+        if (lacks != null) {
+            attributes.put(VpcNetwork.LACKS_ATTRIBUTE, lacks);
         }
         if (identity != null) {
             attributes.put(VpcNetwork.KEY_ATTRIBUTE, identity.publicKey().hex());

@@ -18,6 +18,7 @@ import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import io.gantry.worker.runtime.StageWork;
 import io.gantry.worker.runtime.TaskNetworks;
@@ -31,10 +32,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +57,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final ContainerNeeds needs;
     private final ProcessSecrets secrets;
     private final TaskNetworks networks;
+    private final HostPortGuard hostPorts;
     private final Consumer<AgentEvent> events;
     private final StageWork work;
     private final ProcessPlanner planner;
@@ -63,7 +68,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     /** Looks nothing up for its containers. */
     public ProcessRuntime(Path directory, InjectedEnvironment injected, Consumer<AgentEvent> events) {
-        this(directory, injected, ContainerNeeds.NONE, TaskNetworks.DISABLED, events);
+        this(directory, injected, ContainerNeeds.NONE, TaskNetworks.DISABLED, HostPortGuard.NONE, events);
     }
 
     /**
@@ -77,11 +82,13 @@ public final class ProcessRuntime implements ContainerRuntime {
             InjectedEnvironment injected,
             ContainerNeeds needs,
             TaskNetworks networks,
+            HostPortGuard hostPorts,
             Consumer<AgentEvent> events) {
         this.directory = directory.toAbsolutePath();
         this.needs = needs;
         secrets = new ProcessSecrets(needs);
         this.networks = networks;
+        this.hostPorts = hostPorts;
         this.events = events;
         work = new StageWork(events);
         planner = new ProcessPlanner(injected);
@@ -220,6 +227,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             throw new IOException("no such container: " + order.runtimeId());
         }
         requireExecutable(spec);
+        hostPorts.restrict(order.key(), PortBinding.hostPorts(spec.bindings()));
         // Read at each start, because a task can gain or lose its lease between restarts.
         Path fence = directory.resolveSibling("fence");
         place.lease(FileFence.leaseMillis(fence, order.key().fileName()), FileFence.renewed(fence));
@@ -414,6 +422,18 @@ public final class ProcessRuntime implements ContainerRuntime {
                 process.directory().id(),
                 process.spec().name(),
                 processes().stream().filter(one -> one.session() == session).toList());
+    }
+
+    /** Tells whether a process belongs to one of some running containers. */
+    public LongPredicate processesOf(Set<ContainerKey> keys) {
+        Set<Long> sessions = keys.stream()
+                .flatMap(key -> Stream.ofNullable(running.get(key)))
+                .map(process -> process.began().pid())
+                .collect(Collectors.toSet());
+        return pid -> {
+            ProcStat stat = ProcStat.of(pid);
+            return stat != null && sessions.contains(stat.session());
+        };
     }
 
     private static List<ProcStat> processes() {

@@ -26,6 +26,7 @@ import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.docker.image.ImageSettings;
 import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.efs.SharedDirectory;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;
@@ -101,6 +102,7 @@ final class ContainerEngineFixture implements BeforeEachCallback, AfterEachCallb
                         PullBehavior.PREFER_CACHED,
                         ImageSettings.defaults(),
                         networks,
+                        HostPortGuard.NONE,
                         TaskVolumes.NONE,
                         null,
                         SharedDirectory.NONE,

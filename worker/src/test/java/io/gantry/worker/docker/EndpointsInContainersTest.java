@@ -31,6 +31,7 @@ import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.endpoints.EndpointSettings;
 import io.gantry.worker.endpoints.document.HostFacts;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.LogLosses;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;
@@ -112,6 +113,7 @@ final class EndpointsInContainersTest {
                     PullBehavior.DEFAULT,
                     ImageSettings.defaults(),
                     TaskNetworks.DISABLED,
+                    HostPortGuard.NONE,
                     TaskVolumes.NONE,
                     null,
                     SharedDirectory.NONE,

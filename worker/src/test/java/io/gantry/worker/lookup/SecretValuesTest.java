@@ -12,6 +12,7 @@ import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.process.ProcessRuntime;
+import io.gantry.worker.runtime.HostPortGuard;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.session.AccessKey;
@@ -130,13 +131,13 @@ final class SecretValuesTest {
         AcsTask task = task(ACCOUNT, secret("A", "/a", "CONTAINER"));
         var key = new ContainerKey(task.arn(), "web");
         String id;
-        try (var runtime =
-                new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events::add)) {
+        try (var runtime = new ProcessRuntime(
+                directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, HostPortGuard.NONE, events::add)) {
             runtime.create(new AgentAction.Create(key, task, task.containers().getFirst()));
             id = ((AgentEvent.Created) events.poll(30, TimeUnit.SECONDS)).runtimeId();
         }
-        try (var runtime =
-                new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events::add)) {
+        try (var runtime = new ProcessRuntime(
+                directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, HostPortGuard.NONE, events::add)) {
             runtime.adopt();
             runtime.start(new AgentAction.Start(key, id));
             assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(AgentEvent.Started.class);
@@ -153,7 +154,8 @@ final class SecretValuesTest {
     }
 
     private ProcessRuntime processes(Path directory, Consumer<AgentEvent> events) {
-        return new ProcessRuntime(directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, events);
+        return new ProcessRuntime(
+                directory, InjectedEnvironment.NONE, lookups, TaskNetworks.DISABLED, HostPortGuard.NONE, events);
     }
 
     @Test

@@ -164,6 +164,19 @@ class DataPlaneTest {
 
     @Test
     @Order(Order.DEFAULT + 1)
+    void aNetworkAclWithoutEntriesCutsOffItsSubnet() throws Exception {
+        bed.apply(A.withAcls(List.of(new VpcNetwork.SubnetAcl("10.0.1.0/24", false, true))), B);
+        assertThat(bed.isDenied("h100", "tcp:192.0.2.212:80")).isTrue();
+        assertThat(bed.isDenied("client", "tcp:192.0.2.100:80")).as("replies").isTrue();
+        assertThat(bed.call("client", "tcp:10.0.1.12:80")).isEqualTo("web 10.0.1.10");
+        assertThat(bed.call("db", "udp:10.0.0.2:53")).isEqualTo("h100 192.0.2.3");
+        assertThat(bed.call("db", "tcp:169.254.170.2:80")).startsWith("h3 ");
+        bed.apply(A, B);
+        assertThat(bed.call("client", "tcp:192.0.2.100:80")).isEqualTo("h100 192.0.2.1");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
     void trafficGoesOnWhileNewWorkersAdoptTheRouters() throws Exception {
         // UDP is not retransmitted, so one lost packet fails the test.
         Process client = bed.connect("client", "udp:10.0.1.17:5432", 10);

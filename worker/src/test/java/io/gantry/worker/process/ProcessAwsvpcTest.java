@@ -10,6 +10,7 @@ import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.network.OneTaskVpc;
 import io.gantry.worker.runtime.ContainerNeeds;
+import io.gantry.worker.runtime.HostPortGuard;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +53,7 @@ final class ProcessAwsvpcTest {
                         OneTaskVpc.ENDPOINT,
                         ContainerNeeds.NONE,
                         vpc.networks().tasks(),
+                        HostPortGuard.NONE,
                         events::add)) {
             runtime.create(new AgentAction.Create(key, task, container));
             assertThat(events.poll(200, TimeUnit.MILLISECONDS))

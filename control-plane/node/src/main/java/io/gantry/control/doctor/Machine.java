@@ -4,7 +4,9 @@ import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.Finding;
 import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.model.HostGuarantee;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.agent.telemetry.ProbePlanner;
+import io.gantry.control.services.ecs.core.schedule.NetworkGuarantees;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +27,13 @@ public record Machine(String id, String label, String host, int port, CheckRepor
     }
 
     /** Adds the guarantees that the worker has not registered. */
-    public static Machine worker(Worker row, CheckReport report) {
+    public static Machine worker(State root, Worker row, CheckReport report) {
         var findings = new ArrayList<>(report.findings());
+        findings.addAll(RefusalFindings.of(root, row));
         for (HostGuarantee guarantee : HostGuarantee.values()) {
             if (!row.attributes().containsKey(guarantee.capability())
-                    && (guarantee != HostGuarantee.TRAFFIC_ENCRYPTION || ProbePlanner.hasTunnel(row))) {
+                    && (guarantee != HostGuarantee.TRAFFIC_ENCRYPTION
+                            || (ProbePlanner.hasTunnel(row) && NetworkGuarantees.awsvpcRefusal(root, row) == null))) {
                 findings.add(
                         HostCheck.GUARANTEES.warning(guarantee.description() + " is not enforced", remedy(guarantee)));
             }

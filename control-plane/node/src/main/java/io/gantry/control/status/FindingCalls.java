@@ -151,7 +151,7 @@ public final class FindingCalls {
                 .forEach(row -> {
                     Received received = reports.get(row.id().toString());
                     if (received != null) {
-                        machines.add(Machine.worker(row, received.report()));
+                        machines.add(Machine.worker(replica.state(), row, received.report()));
                     }
                 });
     }

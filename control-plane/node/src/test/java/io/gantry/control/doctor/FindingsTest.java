@@ -76,12 +76,24 @@ final class FindingsTest {
         var machines = new ArrayList<Machine>();
         for (int number = 0; number < 7; number++) {
             var attributes = Map.of("gantry.worker-name", "w" + number, "gantry.capability.ephemeral-storage", "");
-            machines.add(Machine.worker(fixture.machine(fixture.worker(1, 1, attributes)), CheckReport.EMPTY));
+            machines.add(Machine.worker(
+                    fixture.state().state(), fixture.machine(fixture.worker(1, 1, attributes)), CheckReport.EMPTY));
         }
         List<Diagnosis.Entry> entries = new Findings(machines).about(null, 0).findings();
         assertThat(entries).hasSize(1);
         assertThat(entries.getFirst().finding().message()).isEqualTo("the encryption of EBS volumes is not enforced");
         assertThat(entries.getFirst().machines()).hasSize(5).startsWith("worker w0");
         assertThat(entries.getFirst().count()).isEqualTo(7);
+    }
+
+    @Test
+    void aWorkerThatLacksAFilterNamesTheTasksThatStillRunOnIt() {
+        var fixture = new CoreFixture(1);
+        var worker = fixture.worker(4096, 4096, Map.of("gantry.lacks.host-port-filter", "nftables"));
+        var web = fixture.definition("web", CoreFixture.SMALL.requiring("gantry.host-ports=used"));
+        var task = fixture.started(fixture.apply(fixture.run(web, worker, null)));
+        assertThat(RefusalFindings.of(fixture.state().state(), fixture.machine(worker)))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.message()).contains("lacks nftables", task.toString()));
     }
 }

@@ -23,6 +23,7 @@ import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.common.ApiContext;
+import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.BalancerLoop;
 import io.gantry.control.services.ecs.controller.EcsControllers;
@@ -35,7 +36,9 @@ import io.gantry.control.services.ecs.controller.ReconnectGrace;
 import io.gantry.control.services.ecs.controller.ServiceLoop;
 import io.gantry.control.services.ecs.controller.SessionMonitor;
 import io.gantry.control.services.ecs.controller.Webhooks;
+import io.gantry.control.services.ecs.core.schedule.NetworkGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.metric.CountMetrics;
 import io.gantry.control.services.ecs.stream.TaskCommands;
@@ -163,6 +166,23 @@ public final class EcsModule implements ServiceModule {
                 .map(worker -> worker.attributes().getOrDefault(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, ""))
                 .distinct()
                 .flatMap(range -> AddressHeadroom.ofPublicRange(root, range));
+    }
+
+    @Override
+    public boolean canWaive(String name) {
+        return name.equals(NetworkGuarantees.ENCRYPTION_WAIVER);
+    }
+
+    @Override
+    public Stream<String> relyingOn(String waiver, State region) {
+        ClusterState state = ClusterState.of(region);
+        return !waiver.equals(NetworkGuarantees.ENCRYPTION_WAIVER)
+                ? Stream.empty()
+                : state.workers()
+                        .values()
+                        .filter(worker -> worker.status() != Worker.Status.INACTIVE && !FargatePool.isProxy(worker))
+                        .filter(worker -> NetworkGuarantees.sendsPlainTraffic(region, worker))
+                        .map(worker -> EcsArns.of(state).instance(worker.cluster(), worker.id()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.gantry.control.services.ec2.Ec2Fixture.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.TestNode;
 import io.gantry.control.TestUsers;
 import io.gantry.control.aws.core.WorkerKey;
@@ -338,5 +339,10 @@ final class AutoScalingTest {
         assertThat(InstanceSecurityGroups.of(state, worker, "vpc-other"))
                 .hasSize(1)
                 .doesNotContain(group);
+
+        f.ec2.authorizeSecurityGroupIngress(
+                r -> r.groupId(group).ipProtocol("tcp").fromPort(80).toPort(81).cidrIp("192.0.2.0/24"));
+        assertThat(InstanceSecurityGroups.ingress(f.node.log.state(), worker))
+                .containsExactly(new VpcNetwork.Rule(6, 80, 81, "192.0.2.0/24", null));
     }
 }

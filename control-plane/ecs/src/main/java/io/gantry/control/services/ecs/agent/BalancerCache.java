@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.patch.KeyedList;
@@ -32,6 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
 
 /** The balancers that a node has rendered, kept up to date target by target. */
 final class BalancerCache {
@@ -116,9 +118,16 @@ final class BalancerCache {
                                 .flatMap(id -> Stream.ofNullable(known.find(id)))
                                 .flatMap(group -> group.ingress().stream())
                                 .toList());
+        if (row.model().balancer().scheme() == LoadBalancerSchemeEnum.INTERNAL) {
+            // In AWS, no route leads to it from outside, so such a rule is written for the VPC alone.
+            ingress.removeIf(rule -> IpRange.ANYWHERE.equals(rule.cidr()));
+        }
         BalancerNode.Shared shared = shared(root, row.model().balancer(), worker);
         if (shared != null && shared.ipv6()) {
             ingress.addAll(groups.isEmpty() ? List.of(ALLOW_IPV6) : VpcNetworks.ipv6Ingress(state, groups));
+        }
+        if (isCutOff(vpcs.apply(config.vpcId()), balancerNode)) {
+            ingress.clear();
         }
         return new BalancerNode(
                 balancerNode.id(),
@@ -129,6 +138,15 @@ final class BalancerCache {
                 placement.nodes().stream().map(Placement.Node::id).toList(),
                 balancerNode.retired() ? config.withoutListeners() : config,
                 shared);
+    }
+
+    /** Clients outside the VPC do not pass the router, which enforces network ACLs. */
+    private static boolean isCutOff(VpcNetwork vpc, Placement.Node balancerNode) {
+        return !vpc.acls().isEmpty()
+                && vpc.interfaces().stream()
+                        .filter(eni -> eni.task().equals(balancerNode.id()))
+                        .anyMatch(eni -> vpc.acls().stream()
+                                .anyMatch(acl -> acl.subnetCidr().equals(eni.subnetCidr())));
     }
 
     private static BalancerNode.@Nullable Shared shared(State root, LoadBalancer balancer, Worker worker) {

@@ -35,7 +35,13 @@ public final class NetworkRenderer {
     private @Nullable Caches caches;
     private PatchWriter patches = new PatchWriter();
 
-    private record Caches(State root, VpcCache vpcs, BalancerCache balancers, ZoneCache zones, TaskCache tasks) {}
+    private record Caches(
+            State root,
+            VpcCache vpcs,
+            BalancerCache balancers,
+            ZoneCache zones,
+            TaskCache tasks,
+            MachineCache machines) {}
 
     /**
      * The desired state of a worker, with sequence 0.
@@ -57,6 +63,7 @@ public final class NetworkRenderer {
                         (old, now) -> VpcNetworks.changed(old, now)
                                 || BalancerConfigs.changed(old, now)
                                 || ZoneCache.changedIn(old, now)
+                                || MachineCache.changedIn(old, now)
                                 || Challenge.changed(old, now, Challenge.Method.HTTP)
                                 || ServiceConnectNamespaces.changed(old, now))
                 || TunnelKeys.changed(before, after)
@@ -87,14 +94,21 @@ public final class NetworkRenderer {
         // First, so that a failure leaves nothing half updated.
         reset();
         if (old == null || !Objects.equals(old.root().realm(), root.realm())) {
-            caches = new Caches(root, new VpcCache(), new BalancerCache(keys), new ZoneCache(), new TaskCache());
+            caches = new Caches(
+                    root,
+                    new VpcCache(),
+                    new BalancerCache(keys),
+                    new ZoneCache(),
+                    new TaskCache(),
+                    new MachineCache());
         } else {
             List<RegionChange> changes = RegionChange.between(old.root(), root);
             old.vpcs().update(old.root(), root, changes);
             old.balancers().update(old.root(), root, changes);
             old.zones().update(old.root(), root, changes);
             changes.forEach(old.tasks()::update);
-            caches = new Caches(root, old.vpcs(), old.balancers(), old.zones(), old.tasks());
+            old.machines().update(changes);
+            caches = new Caches(root, old.vpcs(), old.balancers(), old.zones(), old.tasks(), old.machines());
         }
         return caches;
     }
@@ -129,6 +143,7 @@ public final class NetworkRenderer {
                                 taskVpcs),
                 known.tasks().serviceConnect(root, hosted),
                 BalancerAddress.in(row.attributes()).isEmpty() ? Map.of() : Challenge.httpTokens(root),
+                known.machines().get(root, own, row),
                 0);
         return new Rendered(message, known.balancers().lacksKeys(balancerNodes));
     }

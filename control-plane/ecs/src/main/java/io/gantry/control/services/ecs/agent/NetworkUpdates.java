@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.agent;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkPatchMessage;
 import io.gantry.common.dns.Zone;
+import io.gantry.common.model.HostPortAccess;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.patch.MergePatch;
 import io.gantry.control.kernel.state.State;
@@ -30,12 +31,13 @@ final class NetworkUpdates {
     }
 
     /**
-     * Brings a worker with awsvpc up to date.
+     * Brings a worker with awsvpc or a filter for host ports up to date.
      *
      * @return false, with nothing sent, if that takes a large transfer and none is allowed
      */
     boolean send(State root, WorkerStates states, Worker row, boolean allowLarge) {
-        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)) {
+        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
+                && !row.attributes().containsKey(HostPortAccess.MODE_ATTRIBUTE)) {
             return true;
         }
         NetworkRenderer.Rendered rendered = renderer.render(root, states, row);

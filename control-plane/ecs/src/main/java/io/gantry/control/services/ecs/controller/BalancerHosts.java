@@ -86,7 +86,7 @@ final class BalancerHosts {
     boolean isEligible(Worker worker) {
         return worker.status() == Worker.Status.ACTIVE
                 && !(worker.impaired() && OutdatedWorkers.includes(worker))
-                && !HostGuarantees.rejectsBalancers(root.policy(), worker);
+                && !HostGuarantees.rejectsBalancers(root, worker);
     }
 
     /** Whether a balancer node is to stay. */

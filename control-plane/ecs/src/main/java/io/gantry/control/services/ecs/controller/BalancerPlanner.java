@@ -124,7 +124,7 @@ final class BalancerPlanner {
             boolean expired = balancerNode.retired() && nowMillis >= balancerNode.retiredAtMillis() + RETIRE_MILLIS;
             Worker worker = candidates.workerOf(placement, balancerNode);
             if (worker != null && !expired) {
-                int enough = HostGuarantees.rejectsBalancers(root.policy(), worker)
+                int enough = HostGuarantees.rejectsBalancers(root, worker)
                         ? 1
                         : worker.status() == Worker.Status.DRAINING
                                 ? Math.clamp(added + wanted.size(), 1, NODES_PER_BALANCER)

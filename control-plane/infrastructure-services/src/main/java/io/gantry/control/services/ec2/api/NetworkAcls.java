@@ -36,8 +36,8 @@ import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclEntryRequest;
 import software.amazon.awssdk.services.ec2.model.RuleAction;
 
 /**
- * Serves the operations on network ACLs. Workers do not enforce them, so entries that restrict traffic are rejected. A
- * subnet without a stored association belongs to the default ACL.
+ * Serves the operations on network ACLs. Workers allow all traffic of a direction or none, so other entries are
+ * rejected. A subnet without a stored association belongs to the default ACL.
  */
 final class NetworkAcls {
     private static final int MAX_ENTRIES = 82;
@@ -140,7 +140,7 @@ final class NetworkAcls {
                 || !"-1".equals(Members.get(request, "Protocol", String.class))
                 || (ipv4 != null && Ec2Errors.cidr(ipv4).prefix() != 0)) {
             throw UNSUPPORTED.apply(
-                    "Gantry does not enforce network ACLs, so an entry must allow all protocols for 0.0.0.0/0. Use security groups to restrict traffic.");
+                    "In Gantry, a network ACL allows all traffic of a direction or none, so an entry must allow all protocols for 0.0.0.0/0. Use security groups to restrict traffic.");
         }
         return NetworkAclEntry.builder()
                 .ruleNumber(Members.get(request, "RuleNumber", Integer.class))

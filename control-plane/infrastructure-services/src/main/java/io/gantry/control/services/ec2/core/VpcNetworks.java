@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.View;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 
 /** Derives the desired state of a VPC for workers. */
@@ -16,6 +17,7 @@ public final class VpcNetworks {
     private static final List<ResourceType<?>> INPUTS = List.of(
             Ec2State.RULES,
             Ec2State.PEERINGS,
+            Ec2State.NETWORK_ACLS,
             Ec2State.VPCS,
             Ec2State.ROUTE_TABLES,
             Ec2State.INTERNET_GATEWAYS,
@@ -118,7 +120,8 @@ public final class VpcNetworks {
                         vpc == null ? List.of() : vpc.model().cidrs(),
                         KeyedList.of(interfaces, VpcNetwork.Interface::id),
                         KeyedList.of(groups, VpcNetwork.Group::id))
-                .withPeerings(Routing.peerings(view, vpcId));
+                .withPeerings(Routing.peerings(view, vpcId))
+                .withAcls(SubnetAcls.of(view, vpcId));
     }
 
     private static VpcNetwork.Interface interfaceOf(TaskInterface row, Routing.Exit exit) {
@@ -145,6 +148,17 @@ public final class VpcNetworks {
                 .map(Resource::model)
                 .filter(rule -> !rule.isEgress() && rule.cidrIpv6() != null)
                 .map(VpcNetworks::ruleOf)
+                .toList();
+    }
+
+    /** The inbound rules of some groups for IPv4 and IPv6 ranges. */
+    public static List<VpcNetwork.Rule> rangeIngress(View stored, List<String> groupIds) {
+        View view = DefaultVpc.include(stored);
+        return Stream.concat(
+                        groupIds.stream().flatMap(id -> rules(view, id, false).stream()),
+                        ipv6Ingress(stored, groupIds).stream())
+                .filter(rule -> rule.cidr() != null)
+                .distinct()
                 .toList();
     }
 

@@ -42,6 +42,8 @@ final class TunnelKeysTest implements Outbound {
                         tunnel,
                         VpcNetwork.KEY_ATTRIBUTE,
                         key,
+                        "gantry.capability.traffic-encryption",
+                        "true",
                         BalancerNode.RANGE_ATTRIBUTE,
                         "192.0.2.224/28"));
     }

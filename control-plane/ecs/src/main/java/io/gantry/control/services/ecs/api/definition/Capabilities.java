@@ -7,7 +7,9 @@ import io.gantry.common.model.FirelensOptions;
 import io.gantry.common.model.ImageReference;
 import io.gantry.common.model.SecretReference;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.services.ecs.core.connect.HostPortCallers;
 import io.gantry.control.services.ecs.core.schedule.HostAccessNeeds;
+import io.gantry.control.services.ecs.core.schedule.NetworkGuarantees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -104,6 +106,9 @@ public final class Capabilities {
             names.add(AwsLogsOptions.CAPABILITY);
         }
         names.addAll(HostAccessNeeds.of(definition));
+        if (HostPortCallers.usesHostPorts(definition) && !HostPortCallers.sharesNetwork(definition)) {
+            names.add(NetworkGuarantees.USES_HOST_PORTS);
+        }
         RuntimePlatform platform = definition.runtimePlatform();
         if (platform != null && platform.cpuArchitecture() != null) {
             String architecture = platform.cpuArchitectureAsString().toLowerCase(Locale.ROOT);

@@ -15,7 +15,9 @@ final class RunTaskFailures {
     /** The failure for a container instance that could not take the task. */
     static Failure of(EcsArns names, String cluster, Refusal refusal) {
         return failure(
-                names.instance(cluster, refusal.worker()), refusal.reason().code());
+                        names.instance(cluster, refusal.worker()),
+                        refusal.reason().code())
+                .copy(failure -> failure.detail(refusal.reason().detail()));
     }
 
     /** The failures for providers without container instances. */

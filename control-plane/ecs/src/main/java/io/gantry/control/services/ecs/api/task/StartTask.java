@@ -158,6 +158,7 @@ final class StartTask {
         failures.add(Failure.builder()
                 .arn(EcsArns.of(initialState).instance(cluster, refusal.worker()))
                 .reason(refusal.reason().code())
+                .detail(refusal.reason().detail())
                 .build());
     }
 }

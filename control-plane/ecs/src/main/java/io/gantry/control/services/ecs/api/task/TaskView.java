@@ -1,11 +1,13 @@
 package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.model.HostPortAccess;
 import io.gantry.common.model.ImageFallback;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.api.definition.Overrides;
 import io.gantry.control.services.ecs.core.capacity.Platform;
+import io.gantry.control.services.ecs.core.connect.HostPortCallers;
 import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
@@ -143,6 +145,15 @@ public final class TaskView {
         for (HostGuarantee missing : HostGuarantees.notEnforced(state, task, worker)) {
             attributes.add(
                     Attribute.builder().name(missing.notEnforcedAttribute()).build());
+        }
+        TaskDefinition definition = definition(task);
+        if (definition != null
+                && worker.attributes().containsKey(HostPortAccess.MODE_ATTRIBUTE)
+                && HostPortCallers.usesHostPorts(definition)) {
+            attributes.add(Attribute.builder()
+                    .name(HostPortAccess.TASK_ATTRIBUTE)
+                    .value(HostPortCallers.describe(state.state(), worker, definition))
+                    .build());
         }
         for (ImageFallback fallback : ImageFallback.values()) {
             String containers = task.containers().stream()

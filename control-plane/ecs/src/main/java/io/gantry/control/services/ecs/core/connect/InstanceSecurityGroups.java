@@ -2,17 +2,21 @@ package io.gantry.control.services.ecs.core.connect;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TcpRules;
+import io.gantry.control.services.ec2.core.VpcNetworks;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
@@ -24,7 +28,8 @@ public final class InstanceSecurityGroups {
 
     /** The VPC's groups that the instance's launch template names, or else its default group. */
     public static List<String> of(View view, Worker worker, String vpcId) {
-        List<String> groups = ofTemplate(view, worker)
+        List<String> groups = launchData(view, worker)
+                .flatMap(InstanceSecurityGroups::groupsOf)
                 .flatMap(id -> Stream.ofNullable(Ec2State.GROUPS.find(view, id)))
                 .filter(row -> row.model().vpcId().equals(vpcId))
                 .map(Resource::id)
@@ -32,7 +37,46 @@ public final class InstanceSecurityGroups {
         return groups.isEmpty() ? List.of(VpcRows.defaultGroupId(vpcId)) : groups;
     }
 
-    private static Stream<String> ofTemplate(View view, Worker worker) {
+    /** The inbound rules for address ranges in the groups of a launched machine; none for any other instance. */
+    public static List<VpcNetwork.Rule> ingress(View stored, Worker worker) {
+        var group = AutoScalingState.GROUPS.find(stored, worker.attributes().getOrDefault(Machine.GROUP_ATTRIBUTE, ""));
+        if (group == null) {
+            return List.of();
+        }
+        View view = DefaultVpc.include(stored);
+        String subnets = Objects.requireNonNullElse(group.model().spec().vpcZoneIdentifier(), "");
+        return VpcNetworks.rangeIngress(
+                view,
+                launchData(view, worker)
+                        .flatMap(data -> groupIds(view, data, subnets))
+                        .toList());
+    }
+
+    /** Finds the groups that are given by name, or the default group, in the VPC of the subnets. */
+    private static Stream<String> groupIds(View view, ResponseLaunchTemplateData data, String subnets) {
+        List<String> ids = groupsOf(data).toList();
+        List<String> names = ids.isEmpty() && data.securityGroups().isEmpty()
+                ? List.of("default")
+                : Stream.concat(ids.stream(), data.securityGroups().stream())
+                        .filter(name -> !name.startsWith("sg-"))
+                        .toList();
+        return names.isEmpty()
+                ? ids.stream()
+                : Stream.concat(
+                        ids.stream(),
+                        Ec2State.SUBNETS
+                                .list(view, "")
+                                .filter(subnet -> subnets.isEmpty()
+                                        ? Boolean.TRUE.equals(subnet.model().defaultForAz())
+                                        : subnets.contains(subnet.id()))
+                                .limit(1)
+                                .flatMap(subnet -> Ec2State.inVpc(
+                                        view, Ec2State.GROUPS, subnet.model().vpcId()))
+                                .filter(row -> names.contains(row.model().groupName()))
+                                .map(Resource::id));
+    }
+
+    private static Stream<ResponseLaunchTemplateData> launchData(View view, Worker worker) {
         String name = worker.attributes().getOrDefault(Machine.GROUP_ATTRIBUTE, "");
         var group = AutoScalingState.GROUPS.find(view, name);
         if (group == null) {
@@ -43,9 +87,9 @@ public final class InstanceSecurityGroups {
                 .flatMap(machine -> ofMachine(view, machine));
     }
 
-    private static Stream<String> ofMachine(View view, Machine machine) {
+    private static Stream<ResponseLaunchTemplateData> ofMachine(View view, Machine machine) {
         try {
-            return groupsOf(LaunchData.of(view, machine));
+            return Stream.of(LaunchData.of(view, machine));
         } catch (IllegalArgumentException deleted) {
             return Stream.empty();
         }

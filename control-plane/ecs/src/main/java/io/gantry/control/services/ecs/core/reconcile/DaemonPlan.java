@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
 import io.gantry.control.services.ecs.core.schedule.DaemonGate;
 import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
+import io.gantry.control.services.ecs.core.schedule.NetworkGuarantees;
 import io.gantry.control.services.ecs.core.schedule.Plan;
 import io.gantry.control.services.ecs.core.schedule.Refusal;
 import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
@@ -144,6 +145,9 @@ final class DaemonPlan {
             Refusal.Reason reason =
                     gate.opens(worker) ? Fit.refusal(worker, definition.footprint()) : Refusal.Reason.DAEMON;
             reason = reason == null ? guarantees.refusal(worker) : reason;
+            reason = reason == null
+                    ? NetworkGuarantees.refusal(state.state(), Launches.footprint(state, service, definition), worker)
+                    : reason;
             reason = reason == null ? subnets.refusal(worker) : reason;
             if (reason == null && worker.excluded(state.nowMillis())) {
                 reason = Refusal.Reason.FAILING;

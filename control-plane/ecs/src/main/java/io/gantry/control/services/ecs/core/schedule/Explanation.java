@@ -138,6 +138,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                         + Check.present(worker.impairment(), worker.id()).reason();
             case FAILING -> Check.present(worker.failedStarts(), worker.id()).describe(nowMillis);
             case ATTRIBUTE -> unmetAttributes(worker, needed);
+            case SECURITY_GROUPS, HOST_PORT_FILTER -> NetworkGuarantees.explain(reason, worker);
             case DAEMON -> "does not run all of its managed daemons yet";
             case CONSTRAINT -> "is not a member of " + unmetConstraints(worker, demand);
             case DISTINCT_INSTANCE ->

@@ -28,6 +28,7 @@ final class Filter {
                 worker -> Fit.unfit(worker, demand.footprint()),
                 volumes(state, demand),
                 HostGuarantees.of(state, demand)::refusal,
+                worker -> NetworkGuarantees.refusal(state.state(), demand.footprint(), worker),
                 subnets::refusal,
                 worker -> gate.opens(worker) ? null : Reason.DAEMON,
                 worker -> constraints.refusal(worker, demand.group()),

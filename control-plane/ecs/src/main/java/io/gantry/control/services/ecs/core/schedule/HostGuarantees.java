@@ -5,6 +5,7 @@ import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
@@ -43,8 +44,12 @@ public final class HostGuarantees {
                 .toList();
     }
 
-    /** Whether a balancer's traffic would be plain on this worker, and the operator forbids that. */
-    public static boolean rejectsBalancers(Policy policy, Worker worker) {
+    /** Whether this worker lacks something that protects a balancer's traffic. */
+    public static boolean rejectsBalancers(State root, Worker worker) {
+        if (NetworkGuarantees.awsvpcRefusal(root, worker) != null) {
+            return true;
+        }
+        Policy policy = root.policy();
         List<HostGuarantee> required = policy.requiredGuarantees();
         return required != null
                 && required.contains(HostGuarantee.TRAFFIC_ENCRYPTION)

@@ -150,6 +150,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                     && subnets.refusal(worker) == null
                     && volumes.apply(worker) == null
                     && HostGuarantees.of(state, demand).refusal(worker) == null
+                    && NetworkGuarantees.refusal(state.state(), demand.footprint(), worker) == null
                     && constraints.refusal(worker, demand.group()) == null
                     && demand.footprint().resources().fitsIn(worker.total())
                     && demand.footprint().gpus() <= worker.gpus().size();

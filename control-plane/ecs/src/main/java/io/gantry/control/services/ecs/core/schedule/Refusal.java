@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
+import org.jspecify.annotations.Nullable;
 
 /** The reason why a worker was not chosen. */
 public record Refusal(WorkerId worker, Reason reason) {
@@ -16,6 +17,11 @@ public record Refusal(WorkerId worker, Reason reason) {
         VOLUME_ENCRYPTION(HostGuarantee.VOLUME_ENCRYPTION),
         EPHEMERAL_STORAGE(HostGuarantee.EPHEMERAL_STORAGE),
         TRAFFIC_ENCRYPTION(HostGuarantee.TRAFFIC_ENCRYPTION),
+        SECURITY_GROUPS("ATTRIBUTE", "cannot enforce security groups"),
+        HOST_PORT_FILTER("ATTRIBUTE", "cannot restrict who calls host ports"),
+        WIREGUARD(
+                "ATTRIBUTE",
+                "lacks WireGuard, which encrypts the traffic between workers (the operator can do without: gantry waivers add traffic-encryption)"),
         SUBNET(
                 "MISSING",
                 "cannot attach a network interface, because a subnet or security group of your task no longer exists"),
@@ -55,6 +61,11 @@ public record Refusal(WorkerId worker, Reason reason) {
         /** As in the {@code failures} of RunTask. */
         public String code() {
             return code;
+        }
+
+        /** The {@code detail} of such a failure, where its code would mislead. */
+        public @Nullable String detail() {
+            return code.equals(ATTRIBUTE.code) && this != ATTRIBUTE ? "The container instance " + sentence + '.' : null;
         }
 
         /** As in service events, after the name of the instance. */
