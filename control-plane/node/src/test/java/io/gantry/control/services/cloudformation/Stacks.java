@@ -12,6 +12,7 @@ import software.amazon.awssdk.services.cloudformation.model.Capability;
 import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackEvent;
+import software.amazon.awssdk.services.cloudformation.model.StackResourceDrift;
 
 /** Deploys templates on a {@link TestNode} and waits for the result in virtual time. */
 public final class Stacks {
@@ -78,6 +79,14 @@ public final class Stacks {
         String id = describe(name).stackId();
         client.deleteStack(r -> r.stackName(name));
         return await(id);
+    }
+
+    /** Detects drift, and returns the results by logical id. */
+    public Map<String, StackResourceDrift> drift(String name) {
+        client.detectStackDrift(r -> r.stackName(name));
+        return client.describeStackResourceDriftsPaginator(r -> r.stackName(name)).stream()
+                .flatMap(page -> page.stackResourceDrifts().stream())
+                .collect(Collectors.toMap(each -> each.logicalResourceId(), each -> each));
     }
 
     public Stack describe(String name) {

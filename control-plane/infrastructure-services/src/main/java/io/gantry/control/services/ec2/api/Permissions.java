@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
 /** Converts between the permissions of requests, which have many peers, and rules, which have one. */
-final class Permissions {
+public final class Permissions {
     private static final int MAX_PORT = 65_535;
     private static final int MAX_BYTE = 255;
     private static final Map<String, String> PROTOCOL_NAMES =
@@ -39,7 +39,7 @@ final class Permissions {
         permission
                 .ipRanges()
                 .forEach(range -> rules.add(described(traffic, range.description())
-                        .cidrIpv4(Ec2Errors.cidr(String.valueOf(range.cidrIp())).toString())
+                        .cidrIpv4(ipv4(String.valueOf(range.cidrIp())))
                         .build()));
         permission
                 .ipv6Ranges()
@@ -79,7 +79,8 @@ final class Permissions {
         return rule.toBuilder().description(null).build();
     }
 
-    private static SecurityGroupRule.Builder traffic(IpPermission permission) {
+    /** The protocol and ports in canonical form. */
+    public static SecurityGroupRule.Builder traffic(IpPermission permission) {
         String given = String.valueOf(permission.ipProtocol()).toLowerCase(Locale.ROOT);
         String protocol = PROTOCOL_NAMES.getOrDefault(given, given);
         if (!PROTOCOL_NAMES.containsValue(protocol)
@@ -103,6 +104,11 @@ final class Permissions {
             }
         }
         return rule.fromPort(from).toPort(to);
+    }
+
+    /** A range in canonical form. */
+    public static String ipv4(String cidr) {
+        return Ec2Errors.cidr(cidr).toString();
     }
 
     static String ipv6(String cidr) {

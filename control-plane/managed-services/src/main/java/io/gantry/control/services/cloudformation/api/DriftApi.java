@@ -6,29 +6,18 @@ import static io.gantry.control.services.cloudformation.api.StackRequests.stack;
 import static io.gantry.control.services.cloudformation.api.StackResources.onStack;
 
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.cloudformation.core.DriftReport;
-import io.gantry.control.services.cloudformation.core.PhysicalResource;
-import io.gantry.control.services.cloudformation.core.ResourceRow;
 import io.gantry.control.services.cloudformation.core.StackRow;
-import io.gantry.control.services.cloudformation.core.StackState;
-import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
-import io.gantry.control.services.cloudformation.resource.ResourceHandler;
-import io.gantry.control.services.cloudformation.resource.SkippedResource;
-import io.gantry.control.services.cloudformation.types.ResourceReader;
-import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.cloudformation.drift.DriftDetector;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudformation.model.DescribeStackDriftDetectionStatusRequest;
 import software.amazon.awssdk.services.cloudformation.model.DescribeStackDriftDetectionStatusResponse;
@@ -36,9 +25,7 @@ import software.amazon.awssdk.services.cloudformation.model.DescribeStackResourc
 import software.amazon.awssdk.services.cloudformation.model.DescribeStackResourceDriftsResponse;
 import software.amazon.awssdk.services.cloudformation.model.DetectStackDriftRequest;
 import software.amazon.awssdk.services.cloudformation.model.DetectStackDriftResponse;
-import software.amazon.awssdk.services.cloudformation.model.PropertyDifference;
 import software.amazon.awssdk.services.cloudformation.model.StackResourceDrift;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Serves drift detection, which is complete when its request is answered. */
 public record DriftApi(StackDocuments documents) {
@@ -54,11 +41,9 @@ public record DriftApi(StackDocuments documents) {
         StackRow stack = stack(context.state(), request.stackName());
         require(stack.status().isUpdatable(), "Drift detection is not supported in the status " + stack.statusName());
 
-        List<StackResourceDrift> checked = StackState.resources(context.state(), stack).stream()
-                .filter(row -> request.logicalResourceIds().isEmpty()
-                        || request.logicalResourceIds().contains(row.logicalId()))
-                .flatMap(row -> Stream.ofNullable(check(context, stack, row)))
-                .toList();
+        List<StackResourceDrift> checked = new DriftDetector(context, documents, stack)
+                .detect(id -> request.logicalResourceIds().isEmpty()
+                        || request.logicalResourceIds().contains(id));
         var report = new DriftReport(
                 context.node().ids().uuid().toString(),
                 stack.id(),
@@ -74,69 +59,6 @@ public record DriftApi(StackDocuments documents) {
                 .build();
     }
 
-    /** Null if the resource cannot be checked. */
-    private @Nullable StackResourceDrift check(RequestContext context, StackRow stack, ResourceRow row) {
-        PhysicalResource current = row.instances().current();
-        ResourceReader reader = current == null ? null : ResourceReader.find(current.type());
-        if (current == null || reader == null || documents.attributes(current).has(SkippedResource.REASON)) {
-            return null;
-        }
-        var drift = StackResourceDrift.builder()
-                .stackId(stack.id())
-                .logicalResourceId(row.logicalId())
-                .physicalResourceId(current.id())
-                .resourceType(current.type())
-                .timestamp(context.node().clock().now());
-        var found = reader.read(
-                request -> context.forward(row.logicalId(), request),
-                context.region().region(),
-                documents.attributes(current).path("GroupId").asString(current.id()));
-        return (found == null
-                        ? drift.stackResourceDriftStatus("DELETED")
-                        : compare(
-                                drift,
-                                Objects.requireNonNull(ResourceTypes.find(current.type())),
-                                documents.read(current.properties(), ResourceInput.class),
-                                found.model()))
-                .build();
-    }
-
-    /** Compares the texts, numbers and flags that the model has under a property's name, unless they hold a secret. */
-    private static StackResourceDrift.Builder compare(
-            StackResourceDrift.Builder drift, ResourceHandler handler, ResourceInput input, SdkPojo model) {
-        ObjectNode expected = input.resolved().objectNode();
-        ObjectNode actual = expected.objectNode();
-        var differences = new ArrayList<PropertyDifference>();
-        for (var property : input.resolved().properties()) {
-            String name = property.getKey();
-            String wanted = property.getValue().asString("");
-            if (wanted.isEmpty()
-                    || name.matches(".*Document|LaunchConfigurationName")
-                    || handler.isWithoutEffect(name)
-                    || input.secrets().anyMatch(wanted::contains)
-                    || model.sdkFields().stream()
-                            .noneMatch(field -> field.memberName().equalsIgnoreCase(name))) {
-                continue;
-            }
-            String value = Objects.toString(RequestMembers.valueOf(model, name), "");
-            expected.put(name, wanted);
-            actual.put(name, value);
-            // An API may answer a name with its ARN.
-            if (!value.equals(wanted) && !(value.startsWith("arn:") && (value + ':').contains('/' + wanted + ':'))) {
-                differences.add(PropertyDifference.builder()
-                        .propertyPath('/' + name)
-                        .expectedValue(wanted)
-                        .actualValue(value)
-                        .differenceType(value.isEmpty() ? "REMOVE" : "NOT_EQUAL")
-                        .build());
-            }
-        }
-        return drift.expectedProperties(expected.toString())
-                .actualProperties(actual.toString())
-                .propertyDifferences(differences)
-                .stackResourceDriftStatus(differences.isEmpty() ? "IN_SYNC" : "MODIFIED");
-    }
-
     private static SdkPojo status(RequestContext context, DescribeStackDriftDetectionStatusRequest request) {
         Resource<DriftReport> row = DriftReport.TYPE.findByName(context.state(), request.stackDriftDetectionId());
         if (row == null) {
@@ -147,6 +69,13 @@ public record DriftApi(StackDocuments documents) {
                 .stackId(report.stackId())
                 .stackDriftDetectionId(report.detectionId())
                 .detectionStatus("DETECTION_COMPLETE")
+                .detectionStatusReason(
+                        report.unchecked() == 0
+                                ? null
+                                : "%d of %d resources were not checked. DescribeStackResourceDrifts says why."
+                                        .formatted(
+                                                report.unchecked(),
+                                                report.resources().size()))
                 .stackDriftStatus(report.status())
                 .driftedStackResourceCount(report.drifted())
                 .timestamp(Instant.ofEpochMilli(report.atMillis()))

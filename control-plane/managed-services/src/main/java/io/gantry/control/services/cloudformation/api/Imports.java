@@ -55,7 +55,7 @@ final class Imports {
                 throw invalid(
                         "An import cannot create, update or delete resources, as it would %s.".formatted(logicalId));
             }
-            if (reader == null || reader.identifier().isEmpty()) {
+            if (reader == null) {
                 throw invalid("Gantry cannot import resources of the type %s.".formatted(change.type()));
             }
             String id = given.resourceIdentifier().getOrDefault(reader.identifier(), "");
@@ -104,7 +104,7 @@ final class Imports {
                         Collectors.mapping(Template.Resource::logicalId, Collectors.toList())))
                 .forEach((type, ids) -> {
                     ResourceReader reader = ResourceReader.find(type);
-                    if (reader != null && !reader.identifier().isEmpty()) {
+                    if (reader != null) {
                         summaries.add(ResourceIdentifierSummary.builder()
                                 .resourceType(type)
                                 .logicalResourceIds(ids)

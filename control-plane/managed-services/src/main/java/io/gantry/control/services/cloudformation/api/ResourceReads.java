@@ -1,5 +1,7 @@
 package io.gantry.control.services.cloudformation.api;
 
+import java.util.Optional;
+
 import static io.gantry.control.services.cloudformation.api.StackRequests.PAGING;
 import static io.gantry.control.services.cloudformation.api.StackRequests.invalid;
 import static io.gantry.control.services.cloudformation.api.StackRequests.isSet;
@@ -12,6 +14,7 @@ import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.cloudformation.core.DriftReport;
 import io.gantry.control.services.cloudformation.core.EventRow;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.ResourceRow.Report;
@@ -20,10 +23,13 @@ import io.gantry.control.services.cloudformation.core.StackState;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.cloudformation.model.DescribeEventsRequest;
 import software.amazon.awssdk.services.cloudformation.model.DescribeEventsResponse;
 import software.amazon.awssdk.services.cloudformation.model.DescribeStackEventsRequest;
@@ -37,6 +43,9 @@ import software.amazon.awssdk.services.cloudformation.model.ListStackResourcesRe
 import software.amazon.awssdk.services.cloudformation.model.OperationEvent;
 import software.amazon.awssdk.services.cloudformation.model.StackEvent;
 import software.amazon.awssdk.services.cloudformation.model.StackResource;
+import software.amazon.awssdk.services.cloudformation.model.StackResourceDrift;
+import software.amazon.awssdk.services.cloudformation.model.StackResourceDriftInformation;
+import software.amazon.awssdk.services.cloudformation.model.StackResourceDriftStatus;
 import software.amazon.awssdk.services.cloudformation.model.StackResourceSummary;
 
 /** Serves the operations that describe the resources and events of a stack. */
@@ -53,6 +62,10 @@ public final class ResourceReads {
     }
 
     private static Stream<StackResource> resources(State state, StackRow stack) {
+        var detection = DriftReport.TYPE.find(state, stack.key());
+        Map<String, StackResourceDrift> drifts = Optional.ofNullable(detection).stream()
+                .flatMap(each -> each.model().resources().stream())
+                .collect(Collectors.toMap(StackResourceDrift::logicalResourceId, each -> each));
         return StackState.resources(state, stack).stream()
                 .filter(row -> row.report() != null)
                 .map(row -> {
@@ -70,8 +83,17 @@ public final class ResourceReads {
                             .resourceStatus(report.status())
                             .resourceStatusReason(report.reason())
                             .timestamp(Instant.ofEpochMilli(report.atMillis()))
+                            .driftInformation(drift(drifts.get(row.logicalId())))
                             .build();
                 });
+    }
+
+    private static StackResourceDriftInformation drift(@Nullable StackResourceDrift last) {
+        return StackResourceDriftInformation.builder()
+                .stackResourceDriftStatus(
+                        last == null ? StackResourceDriftStatus.NOT_CHECKED : last.stackResourceDriftStatus())
+                .lastCheckTimestamp(last == null ? null : last.timestamp())
+                .build();
     }
 
     private static DescribeStackResourceResponse describeOne(
@@ -90,6 +112,7 @@ public final class ResourceReads {
                         .resourceType(found.resourceType())
                         .resourceStatus(found.resourceStatusAsString())
                         .resourceStatusReason(found.resourceStatusReason())
+                        .driftInformation(found.driftInformation())
                         .lastUpdatedTimestamp(found.timestamp()))
                 .build();
     }
@@ -136,6 +159,7 @@ public final class ResourceReads {
                 .resourceStatus(resource.resourceStatusAsString())
                 .resourceStatusReason(resource.resourceStatusReason())
                 .lastUpdatedTimestamp(resource.timestamp())
+                .driftInformation(drift -> ModelCopy.into(drift, resource.driftInformation()))
                 .build();
     }
 

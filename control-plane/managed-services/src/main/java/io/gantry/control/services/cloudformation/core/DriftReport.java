@@ -6,7 +6,7 @@ import software.amazon.awssdk.services.cloudformation.model.StackDriftStatus;
 import software.amazon.awssdk.services.cloudformation.model.StackResourceDrift;
 import software.amazon.awssdk.services.cloudformation.model.StackResourceDriftStatus;
 
-/** The last drift detection of a stack, with the resources that were checked. */
+/** The last drift detection of a stack. */
 public record DriftReport(String detectionId, String stackId, long atMillis, List<StackResourceDrift> resources) {
 
     /** By the stack's key. */
@@ -16,14 +16,23 @@ public record DriftReport(String detectionId, String stackId, long atMillis, Lis
             .build();
 
     public int drifted() {
+        return count(StackResourceDriftStatus.MODIFIED) + count(StackResourceDriftStatus.DELETED);
+    }
+
+    public int unchecked() {
+        return count(StackResourceDriftStatus.NOT_CHECKED);
+    }
+
+    private int count(StackResourceDriftStatus status) {
         return (int) resources.stream()
-                .filter(each -> each.stackResourceDriftStatus() != StackResourceDriftStatus.IN_SYNC)
+                .filter(each -> each.stackResourceDriftStatus() == status)
                 .count();
     }
 
+    /** A stack is in sync only if all its resources are. */
     public StackDriftStatus status() {
         return drifted() > 0
                 ? StackDriftStatus.DRIFTED
-                : resources.isEmpty() ? StackDriftStatus.NOT_CHECKED : StackDriftStatus.IN_SYNC;
+                : resources.isEmpty() || unchecked() > 0 ? StackDriftStatus.NOT_CHECKED : StackDriftStatus.IN_SYNC;
     }
 }

@@ -13,7 +13,6 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -190,20 +189,22 @@ public final class StackState {
         tx.get(table).keys(stack + '/', key -> key.startsWith(stack + '/')).forEach(key -> tx.remove(table, key));
     }
 
-    /** The type and id of each resource that a stack of the region has, or of the account if the type is global. */
+    /** The type and id of each of the {@link #instances}. */
     public static Set<String> owned(State root, AccountRegion region) {
-        var owned = new HashSet<String>();
-        root.everywhere().forEach(state -> {
+        return instances(root, region).map(each -> each.type() + each.id()).collect(Collectors.toSet());
+    }
+
+    /** Each resource that a stack of the region has, or of the account if the type is global. */
+    public static Stream<PhysicalResource> instances(State root, AccountRegion region) {
+        return root.everywhere().flatMap(state -> {
             AccountRegion there = Check.present(state.realm(), "realm").home();
-            state.get(RESOURCES)
-                    .values()
-                    .flatMap(row -> row.instances().all())
-                    .filter(each -> there.equals(region)
-                            || (there.account().equals(region.account())
-                                    && each.type().matches("AWS::(IAM|S3)::.*")))
-                    .forEach(each -> owned.add(each.type() + each.id()));
+            return there.account().equals(region.account())
+                    ? state.get(RESOURCES)
+                            .values()
+                            .flatMap(row -> row.instances().all())
+                            .filter(each -> there.equals(region) || each.type().matches("AWS::(IAM|S3)::.*"))
+                    : Stream.empty();
         });
-        return owned;
     }
 
     private static void forget(Tx tx, String stack) {

@@ -10,16 +10,12 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeLogGroupsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeSecurityGroupsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeSubnetsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcsRequest;
 import software.amazon.awssdk.services.ecr.model.DescribeRepositoriesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeClustersRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesRequest;
 import software.amazon.awssdk.services.efs.model.DescribeFileSystemsRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenersRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsRequest;
 import software.amazon.awssdk.services.iam.model.GetRoleRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketVersioningRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretRequest;
@@ -30,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Reads an existing resource, for imports and drift detection.
  *
- * @param identifier the property with its physical id in an import; empty if it cannot be imported
+ * @param identifier the property with its physical id in an import
  * @param path where the response has its model; empty for the response itself
  * @param attributes {@code NAME} or {@code NAME=MEMBER} of the model, separated by spaces
  */
@@ -42,12 +38,6 @@ public record ResourceReader(String identifier, Function<String, SdkPojo> reques
                     id -> DescribeAutoScalingGroupsRequest.builder().autoScalingGroupNames(id),
                     "AutoScalingGroups",
                     "AutoScalingGroupARN"),
-            of(
-                    "EC2::SecurityGroup",
-                    "",
-                    id -> DescribeSecurityGroupsRequest.builder().groupIds(id),
-                    "SecurityGroups",
-                    ""),
             of(
                     "EC2::Subnet",
                     "SubnetId",
@@ -81,24 +71,6 @@ public record ResourceReader(String identifier, Function<String, SdkPojo> reques
                     id -> DescribeFileSystemsRequest.builder().fileSystemId(id),
                     "FileSystems",
                     "FileSystemId Arn=FileSystemArn"),
-            of(
-                    "ElasticLoadBalancingV2::Listener",
-                    "",
-                    id -> DescribeListenersRequest.builder().listenerArns(id),
-                    "Listeners",
-                    ""),
-            of(
-                    "ElasticLoadBalancingV2::LoadBalancer",
-                    "",
-                    id -> DescribeLoadBalancersRequest.builder().loadBalancerArns(id),
-                    "LoadBalancers",
-                    ""),
-            of(
-                    "ElasticLoadBalancingV2::TargetGroup",
-                    "",
-                    id -> DescribeTargetGroupsRequest.builder().targetGroupArns(id),
-                    "TargetGroups",
-                    ""),
             of("IAM::Role", "RoleName", id -> GetRoleRequest.builder().roleName(id), "Role", "Arn RoleId"),
             of(
                     "Logs::LogGroup",

@@ -37,6 +37,11 @@ public final class TestStack {
                 .collect(Collectors.joining());
         last = stacks.deploy(NAME, template(resources) + (outputs.isEmpty() ? "" : "Outputs:\n" + outputs))
                 .succeeded();
+        // An update keeps a count that was scaled.
+        assertThat(stacks.drift(NAME).values())
+                .noneMatch(each -> each.stackResourceDriftStatusAsString().equals("DELETED"))
+                .flatMap(each -> each.propertyDifferences())
+                .allMatch(each -> each.propertyPath().equals("/DesiredCount"), "has not drifted");
     }
 
     /** Deploys what must fail and roll back, and returns the reasons. */
