@@ -43,6 +43,9 @@ final class TerraformIT {
     void appliesAndDestroysWithProvider6(String stack, @TempDir Path directory) throws Exception {
         var terraform = new Terraform(stack, 6, "eu-central-1", directory);
         terraform.resolveS3Control();
+        if (stack.equals("alarms")) {
+            SharedInstallation.get().waive("sns:Email");
+        }
         terraform.apply();
         terraform.destroy();
     }

@@ -168,7 +168,7 @@ class CheckCommandTest {
 Parameters: {Outer: {Type: AWS::EC2::VPC::Id}}
 Resources:
   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
-  Flows: {Type: AWS::EC2::FlowLog, Properties: {ResourceId: !Ref Vpc, ResourceType: VPC, TrafficType: ALL}}
+  Range: {Type: AWS::EC2::VPCCidrBlock, Properties: {VpcId: !Ref Vpc, AmazonProvidedIpv6CidrBlock: true}}
   Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.9.0.0/24, AvailabilityZone: eu-west-1a}}
   Acl: {Type: AWS::EC2::NetworkAcl, Properties: {VpcId: !Ref Outer}}
   Deny: {Type: AWS::EC2::NetworkAclEntry, Properties: {NetworkAclId: !Ref Acl, RuleNumber: 1, Protocol: -1, RuleAction: deny, CidrBlock: 0.0.0.0/0}}
@@ -181,7 +181,7 @@ Resources:
                         "InvalidSubnet.Range",
                         "missing  Deny",
                         "undecided Inner",
-                        "stored   Flows",
+                        "stored   Range",
                         "3 run, 1 only stored, 1 undecided, 2 missing.")
                 .doesNotContain("Vpc (");
     }

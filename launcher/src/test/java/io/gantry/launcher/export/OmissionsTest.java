@@ -256,11 +256,7 @@ final class OmissionsTest {
                                 .egressOnlyInternetGateway()
                                 .egressOnlyInternetGatewayId(),
                 "flow log "
-                        + ec2.createFlowLogs(r -> r.resourceIds(first)
-                                        .resourceType("VPC")
-                                        .trafficType("ALL")
-                                        .logDestinationType("s3")
-                                        .logDestination("arn:aws:s3:::files"))
+                        + ec2.createFlowLogs(r -> r.resourceIds(first).resourceType("VPC"))
                                 .flowLogIds()
                                 .getFirst());
     }

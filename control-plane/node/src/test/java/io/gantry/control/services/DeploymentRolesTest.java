@@ -8,6 +8,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.TestNode;
 import io.gantry.control.TestUsers;
 import io.gantry.control.services.elb.ElbFixture;
+import io.gantry.control.services.sns.Subscriber;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.iam.IamClient;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Deployments have the rights of their roles or, without a role, of their caller. */
 @SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
@@ -274,6 +276,37 @@ final class DeploymentRolesTest {
                         .deploymentInfo()
                         .statusAsString())
                 .isEqualTo(status);
+    }
+
+    private void trigger(String topic) {
+        deploy.updateDeploymentGroup(r -> r.applicationName("shop")
+                .currentDeploymentGroupName("live")
+                .triggerConfigurations(t -> t.triggerName("ops")
+                        .triggerTargetArn(topic)
+                        .triggerEventsWithStrings("DeploymentStart", "DeploymentFailure")));
+    }
+
+    @Test
+    void aTriggerPublishesItsEventsOnceAsTheServiceRole() {
+        var subscriber = new Subscriber(node);
+        createGroup();
+        createRole("codedeploy", "AWSCodeDeployRoleForECS");
+        assertThatThrownBy(() -> trigger(subscriber.topic + 'x')).hasMessageContaining("does not exist");
+        trigger(subscriber.topic);
+
+        String failed = start(deploy);
+        denyRole(INVOKE);
+        pass();
+        denyRole("sns:Publish");
+        start(deploy, "shop", "live", "");
+        pass();
+
+        assertThat(subscriber.messages())
+                .map(text -> JsonMapper.shared().readTree(text))
+                .map(each -> each.path("deploymentId").asString()
+                        + ' '
+                        + each.path("status").asString())
+                .containsExactlyInAnyOrder(failed + " CREATED", failed + " FAILED");
     }
 
     @Test

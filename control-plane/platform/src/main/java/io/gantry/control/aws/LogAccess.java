@@ -59,6 +59,19 @@ public final class LogAccess {
         return new LogAccess(target, null, "stale".equalsIgnoreCase(caller.header(CONSISTENCY)));
     }
 
+    /** For a request that is no operation, in the home account and region. */
+    public static LogAccess of(NodeContext node) {
+        return writing(
+                new Target(
+                        node.commands(),
+                        node.replica(),
+                        node.clock(),
+                        node.waiting(),
+                        DEFAULT_TIMEOUT,
+                        AwsErrors::unavailable),
+                null);
+    }
+
     /**
      * For a request that changes the state.
      *

@@ -67,6 +67,11 @@ public final class RequestMembers {
         };
     }
 
+    /** Whether a value at a path asks for something. */
+    public static boolean isSet(SdkPojo request, String path) {
+        return !values(request, path).stream().allMatch(RequestMembers::isEmpty);
+    }
+
     /** The strings at these paths. */
     public static List<String> texts(SdkPojo request, String... paths) {
         var texts = new ArrayList<String>();

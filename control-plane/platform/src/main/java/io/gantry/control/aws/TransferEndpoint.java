@@ -39,6 +39,10 @@ public interface TransferEndpoint {
             return new Reply(status, headers, body.length, out -> out.write(body));
         }
 
+        public static Reply text(int status, String body) {
+            return of(status, Map.of("content-type", "text/plain"), body.getBytes(StandardCharsets.UTF_8));
+        }
+
         public static Reply of(HttpReply reply) {
             var headers = new HashMap<>(reply.headers());
             headers.put("content-type", reply.contentType());
@@ -62,9 +66,6 @@ public interface TransferEndpoint {
      * instead.
      */
     default Reply failure(HttpRequest head, IOException cause) {
-        return Reply.of(
-                503,
-                Map.of("content-type", "text/plain"),
-                String.valueOf(cause.getMessage()).getBytes(StandardCharsets.UTF_8));
+        return Reply.text(503, String.valueOf(cause.getMessage()));
     }
 }

@@ -3,12 +3,14 @@ package io.gantry.control.services.sns;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContexts;
+import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.sns.api.Publisher;
 import io.gantry.control.services.sns.api.Subscriptions;
 import io.gantry.control.services.sns.api.Topics;
+import io.gantry.control.services.sns.controller.CertificateEndpoint;
 import io.gantry.control.services.sns.controller.DeliveryLoop;
 import io.gantry.control.services.sns.controller.SnsSettings;
 import java.util.List;
@@ -23,6 +25,11 @@ public record SnsModule(NodeContext node, SnsSettings settings) implements Servi
         new Subscriptions(settings).declare(service, new RequestContexts(node, false));
         new Publisher(settings).declare(service);
         return List.of(service);
+    }
+
+    @Override
+    public List<TransferEndpoint> transferEndpoints(TransferEndpoint.Context context) {
+        return List.of(new CertificateEndpoint(node));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
+import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.core.Content;
@@ -17,12 +18,15 @@ import io.gantry.control.services.cloudformation.api.StackReads;
 import io.gantry.control.services.cloudformation.api.StackWrites;
 import io.gantry.control.services.cloudformation.api.TemplateApi;
 import io.gantry.control.services.cloudformation.controller.StackController;
+import io.gantry.control.services.cloudformation.controller.StackNotifications;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.provider.ResponseEndpoint;
+import io.gantry.control.services.cloudformation.provider.SignalEndpoint;
 import io.gantry.control.services.cloudformation.provider.WebhookProviders;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.types.SkipRules;
 import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -54,7 +58,7 @@ public final class CloudFormationModule implements ServiceModule {
     }
 
     @Override
-    public List<ServiceApi> services() {
+    public List<ServiceApi> services(ApiCatalog catalog) {
         var service = ServiceApi.regional(
                         node,
                         Api.query(
@@ -62,7 +66,8 @@ public final class CloudFormationModule implements ServiceModule {
                 .rejectsWith(path ->
                         AwsErrors.of(StackState.VALIDATION_ERROR, "Gantry does not support %s.".formatted(path)))
                 .withoutWaivers();
-        var templates = new TemplateApi(documents, new ObjectReader(node, authorizer), providers::hasWebhook, skips);
+        var templates =
+                new TemplateApi(documents, new ObjectReader(node, authorizer), providers::hasWebhook, skips, catalog);
         templates.declare(service);
         new StackWrites(documents, templates).declare(service);
         new StackReads(documents).declare(service);
@@ -74,12 +79,13 @@ public final class CloudFormationModule implements ServiceModule {
 
     @Override
     public List<Controller> controllers() {
-        return List.of(StackController.controller(node, documents, skips, providers));
+        return List.of(
+                StackController.controller(node, documents, skips, providers), StackNotifications.controller(node));
     }
 
     @Override
     public List<TransferEndpoint> transferEndpoints(TransferEndpoint.Context context) {
-        return List.of(new ResponseEndpoint(node, documents));
+        return List.of(new SignalEndpoint(node), new ResponseEndpoint(node, documents));
     }
 
     @Override
@@ -106,7 +112,8 @@ public final class CloudFormationModule implements ServiceModule {
             return false;
         }
         if (!waiver.startsWith(resource.type() + '.')) {
-            return new TypeWaivers(List.of(waiver)).ofType(resource.type()) != null;
+            return new TypeWaivers(List.of(waiver)).ofType(resource.type()) != null
+                    && documents.attributes(resource).has(SkippedResource.REASON);
         }
         return documents
                 .read(resource.properties(), ResourceInput.class)

@@ -8,6 +8,7 @@ import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.codedeploy.controller.DeploymentEvents;
 import io.gantry.control.services.codedeploy.controller.HookInvoker;
+import io.gantry.control.services.codedeploy.controller.Triggers;
 import io.gantry.control.services.ecs.EcsModule;
 import java.util.List;
 
@@ -22,6 +23,7 @@ public record CodeDeployModule(NodeContext node, EcsModule ecs, Authorizer autho
     @Override
     public List<Controller> controllers() {
         return List.of(
+                Triggers.controller(node),
                 new DeploymentEvents(
                         node.replica(), node.loops().leader(), node.calls().events()),
                 new HookInvoker(

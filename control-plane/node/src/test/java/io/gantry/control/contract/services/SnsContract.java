@@ -43,7 +43,8 @@ final class SnsContract extends ServiceContract<SnsClient> {
             c.publish(r -> r.topicArn(topic.arn()).message(secret("private-message")));
         });
 
-        write(c -> c.subscribe(r -> r.topicArn(topic.arn()).protocol("email").endpoint(secret("private@example.com"))));
+        write(c -> c.subscribe(
+                r -> r.topicArn(topic.arn()).protocol("https").endpoint(secret("https://private.example.com"))));
         write(c -> confirm(c, pending(0))).withoutPermission().notFound("InvalidParameter");
         exempt(
                 "auth.unsigned|isolation.(account|region)",
@@ -59,8 +60,8 @@ final class SnsContract extends ServiceContract<SnsClient> {
 
     private Instance pending(int n) {
         String arn = client().subscribe(r -> r.topicArn(topic.arn())
-                        .protocol("email")
-                        .endpoint(n + "@example.com")
+                        .protocol("https")
+                        .endpoint("https://example.com/" + n)
                         .returnSubscriptionArn(true))
                 .subscriptionArn();
         return new Instance(arn.substring(arn("").length()), arn);

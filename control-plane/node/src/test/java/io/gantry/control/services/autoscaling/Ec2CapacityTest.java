@@ -261,9 +261,9 @@ Launch:
 Cluster: {Type: AWS::ECS::Cluster, Properties: {ClusterName: green}}
 Group:
   Type: AWS::AutoScaling::AutoScalingGroup
-  Properties: {LaunchConfigurationName: !Ref Launch, MinSize: 1, MaxSize: 2, AvailabilityZones: !GetAZs '', MetricsCollection: [{Granularity: 1Minute}], NotificationConfigurations: [{TopicARN: t}]}
+  Properties: {LaunchConfigurationName: !Ref Launch, MinSize: 1, MaxSize: 2, AvailabilityZones: !GetAZs '', MetricsCollection: [{Granularity: 1Minute}]}
 Policy: {Type: AWS::AutoScaling::ScalingPolicy, Properties: {AutoScalingGroupName: !Ref Group, AdjustmentType: ExactCapacity, ScalingAdjustment: 2}}
-Hook: {Type: AWS::AutoScaling::LifecycleHook, Properties: {AutoScalingGroupName: !Ref Group, LifecycleTransition: 'autoscaling:EC2_INSTANCE_TERMINATING'}}
+Hook: {Type: AWS::AutoScaling::LifecycleHook, Properties: {AutoScalingGroupName: !Ref Group, LifecycleTransition: 'autoscaling:EC2_INSTANCE_TERMINATING', NotificationTargetARN: !Ref Topic}}
 Drain: {Type: AWS::Lambda::Function, Properties: {Code: {ZipFile: "set_state('DRAINING'); complete_lifecycle_action()"}}}
 Invoke: {Type: AWS::Lambda::Permission, Properties: {FunctionName: !GetAtt Drain.Arn}}
 Topic: {Type: AWS::SNS::Topic, Properties: {Subscription: [{Protocol: lambda, Endpoint: !GetAtt Drain.Arn}]}}

@@ -68,6 +68,7 @@ Resources:
     }
 
     @Test
+    @SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
     void findsRulesThatNoStackDeclares() {
         Ec2Client ec2 = node.client(Ec2Client.builder());
         Map<String, String> ids = stacks.deploy("s", GROUPS).succeeded().ids();

@@ -16,7 +16,6 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,7 +58,7 @@ final class MemberWaivers {
 
     SdkPojo serve(Operation<?> operation, Caller caller, SdkPojo request, UnaryOperator<SdkPojo> handler) {
         List<String> given = operation.waivable().stream()
-                .filter(path -> isSet(request, path))
+                .filter(path -> RequestMembers.isSet(request, path))
                 .toList();
         State local = contexts.node().replica().state();
         if (local.realm() == null
@@ -85,7 +84,7 @@ final class MemberWaivers {
                 .filter(path -> Waivers.has(root, operation.waiverOf(path)))
                 .toList();
         var added = new TreeMap<String, String>();
-        validatePreconditions(operation, context.scope(), request, given).forEach(waiver -> added.put(waiver, "{}"));
+        validatePreconditions(operation, context.scope(), request).forEach(waiver -> added.put(waiver, "{}"));
         SdkPojo stripped = request;
         for (String path : waived) {
             added.put(operation.waiverOf(path), echo(request, path));
@@ -123,36 +122,28 @@ final class MemberWaivers {
                 .anyMatch(each -> each.violation().apply(scope, request) != null);
     }
 
-    /** Returns the waivers of members that the request relies on. A rejection also names those of the given members. */
-    private List<String> validatePreconditions(
-            Operation<?> operation, Scope scope, SdkPojo request, List<String> given) {
-        var relied = new ArrayList<String>();
-        var unmet = new LinkedHashMap<Precondition, String>();
-        for (Precondition each : operation.preconditions()) {
-            String violation = each.violation().apply(scope, request);
-            if (violation != null && !Waivers.has(scope.root(), each.waiver())) {
-                unmet.put(each, violation);
-            } else if (violation != null && each.waiver().equals(operation.waiverOf(each.path()))) {
-                relied.add(each.waiver());
+    /** Returns the service's waivers that the request relies on. A rejection names all that it lacks. */
+    private List<String> validatePreconditions(Operation<?> operation, Scope scope, SdkPojo request) {
+        List<Precondition> violated = operation.preconditions().stream()
+                .filter(each -> each.violation().apply(scope, request) != null)
+                .toList();
+        for (Precondition each : violated) {
+            if (!Waivers.has(scope.root(), each.waiver())) {
+                Map<String, String> missing = operation.missingWaivers(scope, request);
+                RuntimeException error = unsupported.apply(each.path());
+                throw error instanceof AwsServiceException typed
+                        ? withMessage(
+                                typed,
+                                String.join(" ", missing.values())
+                                        + ' '
+                                        + Waivers.advice(String.join(" ", missing.keySet())))
+                        : error;
             }
         }
-        if (unmet.isEmpty()) {
-            return relied;
-        }
-        String names = Stream.concat(
-                        unmet.keySet().stream().map(Precondition::waiver),
-                        given.stream().map(operation::waiverOf))
-                .filter(name -> !Waivers.has(scope.root(), name))
-                .distinct()
-                .collect(Collectors.joining(" "));
-        RuntimeException error = unsupported.apply(unmet.firstEntry().getKey().path());
-        throw error instanceof AwsServiceException typed
-                ? withMessage(typed, String.join(" ", unmet.values()) + ' ' + Waivers.advice(names))
-                : error;
-    }
-
-    private static boolean isSet(SdkPojo request, String path) {
-        return !RequestMembers.values(request, path).stream().allMatch(RequestMembers::isEmpty);
+        return violated.stream()
+                .map(Precondition::waiver)
+                .filter(name -> name.startsWith(service + ':'))
+                .toList();
     }
 
     private String echo(SdkPojo request, String path) {

@@ -15,6 +15,7 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.state.Token;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -358,6 +359,22 @@ public final class Operation<Q extends SdkPojo> {
     public Stream<String> waivers() {
         return Stream.concat(
                 waivable().stream().map(this::waiverOf), preconditions.stream().map(Precondition::waiver));
+    }
+
+    /** The waivers that a request lacks, each with the reason. Does not validate or run it. */
+    public Map<String, String> missingWaivers(Scope scope, SdkPojo request) {
+        var reasons = new LinkedHashMap<String, String>();
+        for (Precondition each : preconditions) {
+            String violation = each.violation().apply(scope, request);
+            if (violation != null) {
+                reasons.putIfAbsent(each.waiver(), violation);
+            }
+        }
+        waivable().stream()
+                .filter(path -> RequestMembers.isSet(request, path))
+                .forEach(path -> reasons.put(waiverOf(path), "Gantry does not support %s.".formatted(path)));
+        reasons.keySet().removeIf(name -> Waivers.has(scope.root(), name));
+        return reasons;
     }
 
     List<Precondition> preconditions() {

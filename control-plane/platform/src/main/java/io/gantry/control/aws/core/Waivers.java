@@ -29,7 +29,7 @@ public final class Waivers {
 
     /** Words in the names of what decides who has access, protects traffic, or may hold a secret. */
     private static final Pattern PROTECTED = Pattern.compile(
-            "(?i:auth(?!or$)|polic(y|ies)|permission|securitygroup|tls|ssl|certificate|transitencryption|password|credential"
+            "(?i:auth(?!or$)|(?<!creation)polic(y|ies)|permission|securitygroup|tls|ssl|certificate|transitencryption|password|credential"
                     + "|codesigning|publicaccess|(?<!client)token|encryptioncontrol|userdata|presigned)|Acl|ACL|Grant|MFA|Mfa|UserGroup|^Domain|SourceAccess"
                     // Without these, an operation would report what it has not done.
                     + "|^(Attribute|Value|SnapshotArns|NewDB.*Identifier)$");
@@ -63,8 +63,9 @@ public final class Waivers {
         return PROTECTED.matcher(name).find();
     }
 
-    /** The sentence that follows a rejection which can be waived. */
-    public static String advice(String name) {
-        return "The operator can accept it without effect: gantry waivers add " + name;
+    /** The sentence that follows a rejection which can be waived. Spaces separate the names. */
+    public static String advice(String names) {
+        return "The operator can accept %s without effect: gantry waivers add %s"
+                .formatted(names.contains(" ") ? "them" : "it", names);
     }
 }

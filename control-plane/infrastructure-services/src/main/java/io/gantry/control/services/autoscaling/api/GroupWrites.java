@@ -69,7 +69,9 @@ public final class GroupWrites {
                 .on(GROUP);
         service.writeVoid(ResumeProcessesRequest.class, GroupWrites::suspendOrResume)
                 .on(GROUP);
-        configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create))
+        LifecycleHooks.restricted(
+                        configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create)),
+                        "LifecycleHookSpecificationList.")
                 .creates(GROUP)
                 .rejects("LoadBalancerNames", "TrafficSources")
                 .withoutEffect("Operator");
@@ -81,15 +83,28 @@ public final class GroupWrites {
         return operation
                 .alsoNeeds(GroupWrites::launchPermissions)
                 .restricts("DesiredCapacityType", "units")
+                .rejectsIf(
+                        "HealthCheckType",
+                        "EC2",
+                        (_, request) ->
+                                RequestMembers.text(request, "HealthCheckType").matches(".*(ELB|EBS|VPC_LATTICE).*")
+                                        ? "Gantry does not replace a machine because a load balancer or volume reports it as unhealthy. Set HealthCheckType to EC2."
+                                        : null)
+                .rejectsIf(
+                        "MaxInstanceLifetime",
+                        "0",
+                        (_, request) ->
+                                RequestMembers.valueOf(request, "MaxInstanceLifetime") instanceof Integer seconds
+                                                && seconds > 0
+                                        ? "Gantry does not replace a machine because of its age. Remove MaxInstanceLifetime."
+                                        : null)
                 .withoutEffect(
                         "AvailabilityZoneIds",
-                        "HealthCheckType",
                         "HealthCheckGracePeriod",
                         "PlacementGroup",
                         "TerminationPolicies",
                         "CapacityRebalance",
                         "ServiceLinkedRoleARN",
-                        "MaxInstanceLifetime",
                         "Context",
                         "InstanceMaintenancePolicy",
                         "AvailabilityZoneDistribution",

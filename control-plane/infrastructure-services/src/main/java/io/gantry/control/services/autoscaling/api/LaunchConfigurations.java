@@ -13,6 +13,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.controller.UserDataText;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ec2.api.MachineDisks;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.InstanceTypes;
 import io.gantry.control.services.ec2.core.StoredInstance;
@@ -38,22 +39,24 @@ public final class LaunchConfigurations {
     private LaunchConfigurations() {}
 
     public static void declare(ServiceApi service) {
-        service.writeVoid(CreateLaunchConfigurationRequest.class, LaunchConfigurations::create)
-                .creates(CONFIGURATION)
-                .sensitive("UserData")
-                .withoutEffect(
-                        "AssociatePublicIpAddress",
-                        "BlockDeviceMappings",
-                        "ClassicLinkVPCId",
-                        "ClassicLinkVPCSecurityGroups",
-                        "EbsOptimized",
-                        "IamInstanceProfile",
-                        "InstanceMonitoring",
-                        "KernelId",
-                        "KeyName",
-                        "MetadataOptions",
-                        "PlacementTenancy",
-                        "RamdiskId");
+        MachineDisks.unencrypted(
+                service.writeVoid(CreateLaunchConfigurationRequest.class, LaunchConfigurations::create)
+                        .creates(CONFIGURATION)
+                        .sensitive("UserData")
+                        .withoutEffect(
+                                "AssociatePublicIpAddress",
+                                "BlockDeviceMappings",
+                                "ClassicLinkVPCId",
+                                "ClassicLinkVPCSecurityGroups",
+                                "EbsOptimized",
+                                "IamInstanceProfile",
+                                "InstanceMonitoring",
+                                "KernelId",
+                                "KeyName",
+                                "MetadataOptions",
+                                "PlacementTenancy",
+                                "RamdiskId"),
+                "BlockDeviceMappings");
         service.writeVoid(DeleteLaunchConfigurationRequest.class, LaunchConfigurations::delete)
                 .on(CONFIGURATION);
         service.read(DescribeLaunchConfigurationsRequest.class, LaunchConfigurations::describe);

@@ -6,6 +6,7 @@ import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.autoscaling.core.GroupAutomation;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
@@ -29,12 +30,15 @@ public final class LifecycleHooks {
     private LifecycleHooks() {}
 
     public static void declare(ServiceApi service) {
-        service.writeVoid(
-                        PutLifecycleHookRequest.class,
-                        (context, request) -> Groups.update(
-                                context, request.autoScalingGroupName(), group -> with(context, group, request)))
+        restricted(
+                        service.writeVoid(
+                                PutLifecycleHookRequest.class,
+                                (context, request) -> Groups.update(
+                                        context,
+                                        request.autoScalingGroupName(),
+                                        group -> with(context, group, request))),
+                        "")
                 .on(GROUP)
-                .withoutEffectBecause("Gantry drains the instance itself, and notifies nobody", "NotificationTargetARN")
                 .withoutEffect("RoleARN", "NotificationMetadata", "DefaultResult");
         service.writeVoid(DeleteLifecycleHookRequest.class, LifecycleHooks::delete)
                 .on(GROUP);
@@ -70,6 +74,26 @@ public final class LifecycleHooks {
         Groups.LIMIT.unless(
                 hooks.size() <= MAX_HOOKS, "A group can have at most %d lifecycle hooks.".formatted(MAX_HOOKS));
         return group.withAutomation(group.automation().withHooks(List.copyOf(hooks.values())));
+    }
+
+    /** Rejects hooks that would wait for someone. The prefix is the path to their members. */
+    static Operation<?> restricted(Operation<?> operation, String prefix) {
+        return operation
+                .rejectsIf(
+                        prefix + "LifecycleTransition",
+                        "termination",
+                        "autoscaling:LaunchHooks",
+                        (_, request) -> RequestMembers.texts(request, prefix + "LifecycleTransition")
+                                        .contains("autoscaling:EC2_INSTANCE_LAUNCHING")
+                                ? "Gantry does not hold a new machine back for a launch hook."
+                                : null)
+                .rejectsIf(
+                        prefix + "NotificationTargetARN",
+                        "none",
+                        "autoscaling:NotificationTargetARN",
+                        (_, request) -> RequestMembers.isSet(request, prefix + "NotificationTargetARN")
+                                ? "Gantry drains a machine itself, and sends nothing to a hook's NotificationTargetARN."
+                                : null);
     }
 
     private static void delete(RequestContext context, DeleteLifecycleHookRequest request) {

@@ -4,6 +4,7 @@ import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
 import static io.gantry.control.services.ec2.core.Ec2State.FLOW_LOGS;
 
 import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +49,14 @@ final class FlowLogs {
                 .tagsIn("TagSpecifications.Tags")
                 .alsoNeeds(Ec2Resources.onIds("ResourceIds"))
                 .idempotentBy("ClientToken")
-                .withoutEffectBecause(REASON, "TrafficType")
+                .rejectsIf(
+                        "TrafficType",
+                        "none",
+                        "ec2:FlowLogs",
+                        (_, request) -> RequestMembers.texts(request, "TrafficType", "LogGroupName", "LogDestination")
+                                        .isEmpty()
+                                ? null
+                                : REASON + '.')
                 .withoutEffect(
                         "DeliverLogsPermissionArn",
                         "DeliverCrossAccountRole",

@@ -43,34 +43,37 @@ final class InstanceLaunches {
     private InstanceLaunches() {}
 
     static void serve(Ec2Operations ec2, InstanceSource hosts) {
-        ec2.writes(
-                        RunInstancesRequest.class,
-                        "MinCount! MaxCount! ImageId InstanceType UserData LaunchTemplate SubnetId SecurityGroupIds SecurityGroups NetworkInterfaces Placement InstanceMarketOptions DisableApiTermination",
-                        InstanceLaunches::run,
-                        InstanceLaunches::runResponse)
-                .creates(Ec2Resources.INSTANCE, _ -> "*")
-                .tagsIn("TagSpecifications.Tags")
-                .idempotentBy("ClientToken")
-                .sensitive("UserData")
-                .conditions(Ec2Conditions::ofLaunch)
-                .alsoNeeds(LaunchPermissions::of)
-                .withoutEffectBecause("Gantry reads the ECS agent's settings from it, and runs none of it", "UserData")
-                .withoutEffect(
-                        "BlockDeviceMappings",
-                        "CapacityReservationSpecification",
-                        "CpuOptions",
-                        "CreditSpecification",
-                        "DisableApiStop",
-                        "EbsOptimized",
-                        "HibernationOptions",
-                        "IamInstanceProfile",
-                        "InstanceInitiatedShutdownBehavior",
-                        "Ipv6AddressCount",
-                        "KeyName",
-                        "MaintenanceOptions",
-                        "MetadataOptions",
-                        "Monitoring",
-                        "PrivateDnsNameOptions");
+        MachineDisks.unencrypted(
+                ec2.writes(
+                                RunInstancesRequest.class,
+                                "MinCount! MaxCount! ImageId InstanceType UserData LaunchTemplate SubnetId SecurityGroupIds SecurityGroups NetworkInterfaces Placement InstanceMarketOptions DisableApiTermination",
+                                InstanceLaunches::run,
+                                InstanceLaunches::runResponse)
+                        .creates(Ec2Resources.INSTANCE, _ -> "*")
+                        .tagsIn("TagSpecifications.Tags")
+                        .idempotentBy("ClientToken")
+                        .sensitive("UserData")
+                        .conditions(Ec2Conditions::ofLaunch)
+                        .alsoNeeds(LaunchPermissions::of)
+                        .withoutEffectBecause(
+                                "Gantry reads the ECS agent's settings from it, and runs none of it", "UserData")
+                        .withoutEffect(
+                                "BlockDeviceMappings",
+                                "CapacityReservationSpecification",
+                                "CpuOptions",
+                                "CreditSpecification",
+                                "DisableApiStop",
+                                "EbsOptimized",
+                                "HibernationOptions",
+                                "IamInstanceProfile",
+                                "InstanceInitiatedShutdownBehavior",
+                                "Ipv6AddressCount",
+                                "KeyName",
+                                "MaintenanceOptions",
+                                "MetadataOptions",
+                                "Monitoring",
+                                "PrivateDnsNameOptions"),
+                "BlockDeviceMappings");
         ec2.writes(
                         TerminateInstancesRequest.class,
                         "InstanceIds! Force SkipOsShutdown",

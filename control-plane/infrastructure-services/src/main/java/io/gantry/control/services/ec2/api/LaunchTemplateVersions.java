@@ -42,14 +42,16 @@ final class LaunchTemplateVersions {
     private LaunchTemplateVersions() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(
-                        CreateLaunchTemplateVersionRequest.class,
-                        NAMED + "LaunchTemplateData! SourceVersion VersionDescription",
-                        LaunchTemplateVersions::create,
-                        LaunchTemplateVersions::createLaunchTemplateVersionResponse)
-                .sensitive()
-                .idempotentBy("ClientToken")
-                .on(TEMPLATE, Ec2Resources::templateIds);
+        MachineDisks.unencrypted(
+                ec2.writes(
+                                CreateLaunchTemplateVersionRequest.class,
+                                NAMED + "LaunchTemplateData! SourceVersion VersionDescription",
+                                LaunchTemplateVersions::create,
+                                LaunchTemplateVersions::createLaunchTemplateVersionResponse)
+                        .sensitive()
+                        .idempotentBy("ClientToken")
+                        .on(TEMPLATE, Ec2Resources::templateIds),
+                "LaunchTemplateData.BlockDeviceMappings");
         ec2.writes(
                         DeleteLaunchTemplateVersionsRequest.class,
                         NAMED + "Versions!",

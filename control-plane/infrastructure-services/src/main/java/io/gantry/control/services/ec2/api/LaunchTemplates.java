@@ -38,15 +38,17 @@ final class LaunchTemplates {
     private LaunchTemplates() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(
-                        CreateLaunchTemplateRequest.class,
-                        "LaunchTemplateName! LaunchTemplateData! VersionDescription",
-                        "lt",
-                        LaunchTemplates::create,
-                        (scope, id) -> CreateLaunchTemplateResponse.builder()
-                                .launchTemplate(LISTING.one(scope, id))
-                                .build())
-                .sensitive();
+        MachineDisks.unencrypted(
+                ec2.creates(
+                                CreateLaunchTemplateRequest.class,
+                                "LaunchTemplateName! LaunchTemplateData! VersionDescription",
+                                "lt",
+                                LaunchTemplates::create,
+                                (scope, id) -> CreateLaunchTemplateResponse.builder()
+                                        .launchTemplate(LISTING.one(scope, id))
+                                        .build())
+                        .sensitive(),
+                "LaunchTemplateData.BlockDeviceMappings");
         ec2.writes(
                         ModifyLaunchTemplateRequest.class,
                         NAMED + "DefaultVersion",

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenerAttributesRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenerAttributesResponse;
@@ -45,6 +46,18 @@ final class ElbAttributes {
 
     private ElbAttributes() {}
 
+    private static @Nullable String unwrittenLogs(ModifyLoadBalancerAttributesRequest request) {
+        boolean network = String.valueOf(request.loadBalancerArn()).contains(":loadbalancer/net/");
+        return request.attributes().stream()
+                .filter(each -> each != null && "true".equalsIgnoreCase(each.value()))
+                .map(each -> String.valueOf(each.key()))
+                .filter(key -> key.endsWith("_logs.s3.enabled") && (network || !key.startsWith("access_logs")))
+                .findFirst()
+                .map(key -> "Gantry writes only the access logs of application load balancers. Set %s to false."
+                        .formatted(key))
+                .orElse(null);
+    }
+
     static void declare(ServiceApi service) {
         service.read(
                 DescribeLoadBalancerAttributesRequest.class,
@@ -52,7 +65,12 @@ final class ElbAttributes {
                         .attributes(described(BALANCER.get(context, request).model()))
                         .build());
         service.write(ModifyLoadBalancerAttributesRequest.class, ElbAttributes::modifyBalancer)
-                .on(BALANCER);
+                .on(BALANCER)
+                .rejectsIf(
+                        "Attributes",
+                        "without connection logs, health check logs and the access logs of a network load balancer",
+                        "elasticloadbalancing:OtherLogs",
+                        (_, request) -> unwrittenLogs(request));
         service.read(
                 DescribeTargetGroupAttributesRequest.class,
                 (context, request) -> DescribeTargetGroupAttributesResponse.builder()

@@ -33,7 +33,8 @@ public final class MetricFilters {
     public static void declare(ServiceApi service) {
         service.writeVoid(PutMetricFilterRequest.class, MetricFilters::put)
                 .permissions(LogRequests::onContents)
-                .withoutEffect("applyOnTransformedLogs", "fieldSelectionCriteria");
+                .rejects("fieldSelectionCriteria")
+                .withoutEffect("applyOnTransformedLogs");
         service.writeVoid(DeleteMetricFilterRequest.class, MetricFilters::delete)
                 .permissions(LogRequests::onContents);
         service.read(DescribeMetricFiltersRequest.class, MetricFilters::describe)

@@ -3,6 +3,7 @@ package io.gantry.control.services.sns.api;
 import static io.gantry.control.services.sns.api.SnsRequests.require;
 
 import io.gantry.control.aws.Destinations;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.DeliveryPolicy;
 import io.gantry.control.services.sns.core.SnsJson;
@@ -23,7 +24,8 @@ final class Attributes {
             switch (name) {
                 case "Policy" -> SnsJson.object(value);
                 case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(name, value), Map.of());
-                case "DisplayName", "SignatureVersion", "TracingConfig" -> {}
+                case "SignatureVersion" -> require(value.matches("[12]"), "SignatureVersion must be 1 or 2");
+                case "DisplayName", "TracingConfig" -> {}
                 case "FifoTopic", "ContentBasedDeduplication" ->
                     require(value.equals("false"), "Gantry does not support FIFO topics");
                 case "KmsMasterKeyId", "ArchivePolicy", "FifoThroughputScope" ->
@@ -62,6 +64,15 @@ final class Attributes {
                 default -> throw SnsRequests.invalid("AttributeName " + name);
             }
         });
+    }
+
+    /** Why a topic's attributes need a waiver; null if they do not. */
+    static @Nullable String statusLogging(Map<String, String> attributes) {
+        return attributes.entrySet().stream()
+                        .anyMatch(each ->
+                                each.getKey().endsWith("FeedbackRoleArn") && !RequestMembers.isEmpty(each.getValue()))
+                ? "Gantry does not log the status of deliveries. Remove the feedback roles."
+                : null;
     }
 
     static Map<String, String> one(String name, @Nullable String value) {

@@ -66,7 +66,13 @@ public record Subscriptions(SnsSettings settings) {
                 .condition("sns:Endpoint", SubscribeRequest::endpoint)
                 .alsoNeeds((_, request) -> invocation(request))
                 .sensitive("Endpoint")
-                .restricts("Protocol", "http, https, sqs, lambda, email or email-json")
+                .rejectsIf(
+                        "Protocol",
+                        "http, https, sqs or lambda; no email",
+                        "sns:Email",
+                        (_, request) -> String.valueOf(request.protocol()).matches("(?i)email(-json)?")
+                                ? "Gantry sends no email. Subscribe a webhook, a queue or a function."
+                                : null)
                 .restricts("Attributes", ATTRIBUTES);
         service.writeVoid(UnsubscribeRequest.class, Subscriptions::unsubscribe).on(TOPIC, Subscriptions::topicOf);
         service.read(GetSubscriptionAttributesRequest.class, Subscriptions::attributes)

@@ -33,7 +33,8 @@ import software.amazon.awssdk.services.sns.model.UntagResourceRequest;
 /** The operations on topics and their tags. */
 public final class Topics {
     private static final TagHandlers TAGS = new TagHandlers(List.of(TOPIC));
-    private static final String ATTRIBUTES = "those of unencrypted standard topics";
+    private static final String ATTRIBUTES = "those of unencrypted standard topics; no feedback roles";
+    private static final String STATUS_LOGGING = "sns:DeliveryStatusLogging";
     private static final String DEFAULT_POLICY = """
             {"Version":"2008-10-17","Id":"__default_policy_ID","Statement":[{"Sid":"__default_statement_ID","Effect":"Allow",\
             "Principal":{"AWS":"*"},"Action":["SNS:GetTopicAttributes","SNS:SetTopicAttributes","SNS:AddPermission",\
@@ -48,11 +49,20 @@ public final class Topics {
         service.write(CreateTopicRequest.class, Topics::create)
                 .creates(TOPIC)
                 .rejects("DataProtectionPolicy")
-                .restricts("Attributes", ATTRIBUTES);
+                .rejectsIf(
+                        "Attributes",
+                        ATTRIBUTES,
+                        STATUS_LOGGING,
+                        (_, request) -> Attributes.statusLogging(request.attributes()));
         service.read(GetTopicAttributesRequest.class, Topics::attributes).on(TOPIC);
         service.writeVoid(SetTopicAttributesRequest.class, Topics::setAttribute)
                 .on(TOPIC)
-                .restricts("AttributeName", ATTRIBUTES);
+                .rejectsIf(
+                        "AttributeName",
+                        ATTRIBUTES,
+                        STATUS_LOGGING,
+                        (_, request) -> Attributes.statusLogging(
+                                Attributes.one(String.valueOf(request.attributeName()), request.attributeValue())));
         service.writeVoid(DeleteTopicRequest.class, Topics::delete).on(TOPIC);
         service.read(ListTopicsRequest.class, Topics::list);
         TAGS.on(service.writeVoid(TagResourceRequest.class, Topics::tag));

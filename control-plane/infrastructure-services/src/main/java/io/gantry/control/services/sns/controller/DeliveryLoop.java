@@ -1,6 +1,7 @@
 package io.gantry.control.services.sns.controller;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
@@ -18,7 +19,9 @@ import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sns.core.SubscriptionRow;
 import io.gantry.control.services.sns.core.TopicRow;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -39,6 +42,8 @@ public final class DeliveryLoop implements RegionLoop.Step {
 
     private final SnsSettings settings;
     private final Set<String> running = new HashSet<>();
+    private final Map<String, Integer> sentInSecond = new HashMap<>();
+    private long second;
 
     private DeliveryLoop(SnsSettings settings) {
         this.settings = settings;
@@ -91,13 +96,30 @@ public final class DeliveryLoop implements RegionLoop.Step {
                         scope.state(), ResourceType.idOf(row.references().getFirst())),
                 row.id());
         DeliveryPolicy policy = DeliveryPolicy.of(topic.model().attributes(), subscription.attributes());
-        var sender = new Sender(
-                scope,
-                settings,
-                subscription,
-                message,
-                Envelope.of(subscription, message, policy.contentType(), settings.apiUrl()));
-        return sender.send().thenCompose(outcome -> next(sender, delivery, policy, outcome));
+        if (subscription.isHttp() && !admit(scope, delivery, policy)) {
+            return CompletableFuture.failedFuture(AwsErrors.unavailable("The subscription is throttled."));
+        }
+        return MessageSigner.of(
+                        scope.node(),
+                        settings.apiUrl(),
+                        topic.model().attributes().getOrDefault("SignatureVersion", "1"))
+                .thenApply(signer -> new Sender(
+                        scope,
+                        settings,
+                        subscription,
+                        message,
+                        Envelope.of(subscription, message, policy.contentType(), settings.apiUrl(), signer)))
+                .thenCompose(sender -> sender.send().thenCompose(outcome -> next(sender, delivery, policy, outcome)));
+    }
+
+    /** Counts a delivery against its subscription's throttle. One that is not admitted stays due. */
+    private boolean admit(RegionLoop.Scope scope, Delivery delivery, DeliveryPolicy policy) {
+        long now = scope.node().clock().nowMillis() / 1_000;
+        if (now != second) {
+            second = now;
+            sentInSecond.clear();
+        }
+        return sentInSecond.merge(delivery.subscription(), 1, Integer::sum) <= policy.maxPerSecond();
     }
 
     private static CompletableFuture<Long> next(

@@ -6,12 +6,12 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * When a failed delivery is retried.
+ * When a failed delivery is retried, and how many an HTTP endpoint gets in a second.
  *
  * @param delays in seconds, one for each retry
  * @see <a href="https://docs.aws.amazon.com/sns/latest/dg/sns-message-delivery-retries.html">Delivery retries</a>
  */
-public record DeliveryPolicy(List<Integer> delays, String contentType) {
+public record DeliveryPolicy(List<Integer> delays, String contentType, int maxPerSecond) {
     private static final int DEFAULT_RETRIES = 3;
     private static final int DEFAULT_DELAY_SECONDS = 20;
     private static final int MAX_RETRIES = 100;
@@ -31,7 +31,9 @@ public record DeliveryPolicy(List<Integer> delays, String contentType) {
         String type = own.at("/requestPolicy/headerContentType")
                 .asString(topic.at("/defaultRequestPolicy/headerContentType").asString("text/plain; charset=UTF-8"));
         require(type.matches("[\\w.+-]+/[\\w.+-]+(; ?charset=[\\w-]+)?"), "headerContentType is not a media type");
-        return new DeliveryPolicy(delays(retry), type);
+        int rate = own.at("/throttlePolicy/maxReceivesPerSecond")
+                .asInt(topic.at("/defaultThrottlePolicy/maxReceivesPerSecond").asInt(0));
+        return new DeliveryPolicy(delays(retry), type, rate > 0 ? rate : Integer.MAX_VALUE);
     }
 
     private static JsonNode parse(Map<String, String> attributes) {

@@ -45,6 +45,8 @@ public final class SnsState {
     public static void declare(Schema.Builder schema) {
         TOPICS.declare(schema);
         SUBSCRIPTIONS.declare(schema);
+        NotificationCursor.TYPE.declare(schema);
+        SigningCertificate.TYPE.declare(schema);
         Deliveries.declare(schema);
         schema.command("sns.deleteTopic", FeatureLevel.V2, DeleteTopic.class, SnsState::deleteTopic)
                 .command("sns.subscribe", FeatureLevel.V2, Subscribe.class, SnsState::subscribe);

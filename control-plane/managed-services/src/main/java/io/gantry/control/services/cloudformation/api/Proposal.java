@@ -11,6 +11,7 @@ import io.gantry.control.aws.SecretMask;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.cloudformation.controller.StackNotifications;
 import io.gantry.control.services.cloudformation.core.Declaration;
 import io.gantry.control.services.cloudformation.core.Declaration.Retention;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
@@ -27,6 +28,7 @@ import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import io.gantry.control.services.cloudformation.types.SkipRules;
+import io.gantry.control.services.cloudformation.types.TypeWaivers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,23 +79,16 @@ record Proposal(
                 ? RequestMembers.texts(request, "NotificationARNs")
                 : previous.notificationArns();
         BoundTemplate bound;
-        Set<String> skipped;
         try {
             bound = ParameterValue.bind(template, stack, topics, parameters);
-            SkipRules skips = templates.skips().in(context.scope().root());
-            skipped = skips.of(bound, templates.hasWebhook()).keySet();
-            bound.validate(
-                    ResourceTypes::find,
-                    skipped,
-                    skips.waivers()::accepted,
-                    new StackLookups(context.state(), templates.documents(), calls, _ -> null));
             if (previous != null) {
                 Transforms.validateUpdate(template);
             }
-
         } catch (TemplateException | ResourceException invalid) {
             throw masked(invalid, parameters);
         }
+        Set<String> skipped = validateTemplate(context, request, templates, calls, bound, parameters);
+        StackNotifications.validateTopics(context, topics, previous);
         StackRow parent = StackCalls.callingStack(context.caller(), context.state());
         List<String> capabilities = parent != null && parent.revision() != null
                 ? parent.revision().capabilities()
@@ -109,6 +104,42 @@ record Proposal(
                 skipped);
         proposal.validate(context.state(), StackRow.keyOf(stack.id()));
         return proposal;
+    }
+
+    /** Returns the skipped resources. One error has the template's problems and all waivers that it lacks. */
+    private static Set<String> validateTemplate(
+            RequestContext context,
+            SdkPojo request,
+            TemplateApi templates,
+            StackCalls calls,
+            BoundTemplate template,
+            List<ParameterValue> parameters) {
+        var missing = new MissingWaivers(
+                context, templates, calls, template, RequestMembers.isSet(request, "ResourcesToImport"));
+        TypeWaivers granted = missing.granted();
+        Set<String> skipped = new SkipRules(templates.skips().types(), granted)
+                .of(template, templates.hasWebhook())
+                .keySet();
+        String problems = "";
+        try {
+            template.validate(
+                    ResourceTypes::find,
+                    skipped,
+                    granted::accepted,
+                    new StackLookups(context.state(), templates.documents(), calls, _ -> null));
+        } catch (TemplateException | ResourceException invalid) {
+            if (missing.isEmpty()) {
+                throw masked(invalid, parameters);
+            }
+            problems = invalid.getMessage() + ' ';
+        }
+        if (!missing.isEmpty()) {
+            throw new TemplateException(
+                    SecretMask.of(ParameterValue.secrets(parameters)).apply(problems + missing.reasons())
+                            + ' '
+                            + missing.advice());
+        }
+        return skipped;
     }
 
     /** The error without the NoEcho values that it quotes. */

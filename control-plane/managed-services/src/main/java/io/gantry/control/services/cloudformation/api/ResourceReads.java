@@ -1,7 +1,5 @@
 package io.gantry.control.services.cloudformation.api;
 
-import java.util.Optional;
-
 import static io.gantry.control.services.cloudformation.api.StackRequests.PAGING;
 import static io.gantry.control.services.cloudformation.api.StackRequests.invalid;
 import static io.gantry.control.services.cloudformation.api.StackRequests.isSet;
@@ -20,12 +18,12 @@ import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.ResourceRow.Report;
 import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
-import java.nio.charset.StandardCharsets;
+import io.gantry.control.services.cloudformation.deployment.EventIds;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -170,11 +168,6 @@ public final class ResourceReads {
                 EventRow::key);
     }
 
-    private static String id(EventRow event) {
-        return UUID.nameUUIDFromBytes(event.key().getBytes(StandardCharsets.UTF_8))
-                .toString();
-    }
-
     private static DescribeStackEventsResponse stackEvents(RequestContext context, DescribeStackEventsRequest request) {
         State state = context.state();
         StackRow stack = stack(state, request.stackName());
@@ -211,7 +204,7 @@ public final class ResourceReads {
 
     private static StackEvent event(StackRow stack, EventRow row) {
         return StackEvent.builder()
-                .eventId(id(row))
+                .eventId(EventIds.of(row))
                 .stackId(stack.id())
                 .stackName(stack.name())
                 .operationId(row.operationId())

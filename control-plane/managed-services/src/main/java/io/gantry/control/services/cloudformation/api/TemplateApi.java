@@ -12,6 +12,7 @@ import io.gantry.common.config.MalformedTextException;
 import io.gantry.common.config.TextFile;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.Revision;
@@ -44,7 +45,11 @@ import software.amazon.awssdk.services.cloudformation.model.ValidateTemplateResp
 
 /** Finds the template of a request, and serves the operations that describe templates. */
 public record TemplateApi(
-        StackDocuments documents, ObjectReader objects, Predicate<String> hasWebhook, SkipRules skips) {
+        StackDocuments documents,
+        ObjectReader objects,
+        Predicate<String> hasWebhook,
+        SkipRules skips,
+        ApiCatalog catalog) {
     private static final Pattern VIRTUAL_HOST = Pattern.compile("(.{1,255})\\.s3([.-][a-z0-9.-]+)?\\.amazonaws\\.com");
 
     public void declare(ServiceApi service) {
@@ -78,7 +83,7 @@ public record TemplateApi(
     }
 
     /** The URL only names a bucket and key of this installation; its host is never contacted. */
-    private String download(RequestContext context, String url) {
+    String download(RequestContext context, String url) {
         URI uri;
         try {
             uri = new URI(url.replace(" ", "%20"));

@@ -108,7 +108,10 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
             context = context(row, change, handler, input, previous);
             Step next = perform(handler, change, context);
             ResourceTransitions result = result(row, context);
-            if (next == change.step() && age > MAX_CHANGE_MILLIS) {
+            // A wait condition has a timeout of its own.
+            if (next == change.step()
+                    && age > MAX_CHANGE_MILLIS
+                    && !instance.type().equals(StackState.WAIT_CONDITION_TYPE)) {
                 return result.failed("Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
             }
             String waitReason = context.waitReason();

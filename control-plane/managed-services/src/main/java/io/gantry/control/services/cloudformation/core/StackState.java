@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Declares the state of CloudFormation. Keys start with that of their stack. */
 public final class StackState {
     public static final String STACK_TYPE = "AWS::CloudFormation::Stack";
+    public static final String WAIT_CONDITION_TYPE = "AWS::CloudFormation::WaitCondition";
+    public static final String WAIT_HANDLE_TYPE = WAIT_CONDITION_TYPE + "Handle";
     public static final String VALIDATION_ERROR = "ValidationError";
 
     /** The stack that a command was about, and the id of its operation or change set. */
@@ -49,6 +51,11 @@ public final class StackState {
     private static final Table<String, Present> EXISTING = STACKS.index(
             "cloudformation.stacks.existing", row -> row.status() == Status.DELETE_COMPLETE ? null : row.key());
 
+    /** The stacks that publish their events. */
+    public static final Table<String, Present> NOTIFYING = STACKS.index(
+            "cloudformation.stacks.notifying",
+            row -> row.revision() == null || row.revision().notificationArns().isEmpty() ? null : row.key());
+
     /** The nested stacks that exist, after the key of their root. */
     static final Table<String, Present> BY_ROOT = STACKS.index(
             "cloudformation.stacks.byRoot",
@@ -67,6 +74,7 @@ public final class StackState {
     public static void declare(Schema.Builder schema) {
         ProviderRequests.declare(schema);
         DriftReport.TYPE.declare(schema);
+        Signal.TYPE.declare(schema);
         schema.tables(
                         STACKS,
                         RESOURCES,

@@ -93,7 +93,7 @@ final class ComputeDrift {
 
     private static void group(Comparison check) {
         JsonNode group = check.model();
-        check.ignore("UpdatePolicy");
+        check.ignore("UpdatePolicy", "CreationPolicy");
         check.tags(group.path("Tags"));
         // A group with subnets takes its zones from them.
         if (check.expected().has("VPCZoneIdentifier")) {

@@ -52,7 +52,12 @@ final class Differences {
         } else if (expected.isArray() && actual.isArray()) {
             compareLists(path, expected, actual);
         } else if (!isSame(expected, actual)) {
-            found.add(new Difference(path, expected, actual));
+            // A model may show the key of an alias, or nothing for a default key.
+            if (account != null && expected.asString("").matches("(arn:.*:)?alias/.*")) {
+                unknown.add(path);
+            } else {
+                found.add(new Difference(path, expected, actual));
+            }
         }
         return this;
     }
@@ -117,7 +122,7 @@ final class Differences {
         }
         String wanted = expected.asString();
         String value = actual.asString();
-        if (wanted.equals(value) || (actual.isBoolean() && wanted.equalsIgnoreCase(value))) {
+        if (wanted.equals(value) || (value.matches("true|false") && wanted.equalsIgnoreCase(value))) {
             return true;
         }
         if (actual.isNumber()) {

@@ -55,8 +55,8 @@ public final class DriftDetector {
             .collect(Collectors.toUnmodifiableMap(rule -> "AWS::" + rule.getKey(), Map.Entry::getValue));
 
     /** Types whose resources exist only in their stack. */
-    private static final Set<String> WITHOUT_STATE = Set.of(
-            "AWS::CDK::Metadata", "AWS::CloudFormation::WaitCondition", "AWS::CloudFormation::WaitConditionHandle");
+    private static final Set<String> WITHOUT_STATE =
+            Set.of("AWS::CDK::Metadata", StackState.WAIT_CONDITION_TYPE, StackState.WAIT_HANDLE_TYPE);
 
     private final RequestContext context;
     private final StackDocuments documents;

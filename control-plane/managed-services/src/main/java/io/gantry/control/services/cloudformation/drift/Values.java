@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.core.document.Document;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -37,6 +38,7 @@ final class Values {
                 entries.forEach((key, each) -> object.set(String.valueOf(key), of(each)));
                 yield object;
             }
+            case Document document -> of(document.unwrap());
             case Number _, Boolean _ -> JsonMapper.shared().valueToTree(value);
             default -> nodes.stringNode(value.toString());
         };

@@ -2,11 +2,11 @@ package io.gantry.control.services.cloudformation.provider;
 
 import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.wire.HttpRequest;
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.core.Content;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.services.cloudformation.core.ProviderRequests;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Map;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Serves the ResponseURL of custom resources. The secret in its path authenticates the provider. */
@@ -25,28 +24,20 @@ public record ResponseEndpoint(NodeContext node, StackDocuments documents) imple
 
     @Override
     public boolean serves(HttpRequest head) {
-        return head.path().startsWith(PATH);
+        return head.path().startsWith(PATH) && !head.path().startsWith(WaitHandle.PATH);
     }
 
     @Override
     public Reply answer(HttpRequest head, InputStream body) {
         if (!head.method().equals("PUT")) {
-            return text(405, "Send the response with PUT.");
+            return Reply.text(405, "Send the response with PUT.");
         }
         String[] path = head.path().substring(PATH.length()).split("/", -1);
         try {
-            LogAccess log = LogAccess.writing(
-                    new LogAccess.Target(
-                            node.commands(),
-                            node.replica(),
-                            node.clock(),
-                            node.waiting(),
-                            LogAccess.DEFAULT_TIMEOUT,
-                            AwsErrors::unavailable),
-                    null);
+            LogAccess log = LogAccess.of(node);
             ProviderRequests.Row row = log.fresh().get(ProviderRequests.TABLE).get(path[0]);
             if (row == null || path.length != 2 || !MessageDigest.isEqual(bytes(path[1]), bytes(row.secret()))) {
-                return text(403, "The ResponseURL is not valid.");
+                return Reply.text(403, "The ResponseURL is not valid.");
             }
             byte[] response = body.readNBytes(MAX_RESPONSE_BYTES + 1);
             // An oversized response fails the resource now, not at its timeout.
@@ -58,19 +49,15 @@ public record ResponseEndpoint(NodeContext node, StackDocuments documents) imple
                                 : "{\"Status\":\"FAILED\",\"Reason\":\"Response object is too long.\"}");
                 if (log.commitUnconditionally(new ProviderRequests.Respond(row.id(), stored))
                         instanceof Rejected rejected) {
-                    return text(503, rejected.message());
+                    return Reply.text(503, rejected.message());
                 }
             }
-            return fits ? text(200, "") : text(413, "A response has at most 4096 bytes.");
+            return fits ? Reply.text(200, "") : Reply.text(413, "A response has at most 4096 bytes.");
         } catch (IOException failure) {
             return failure(head, failure);
         } catch (AwsServiceException unavailable) {
-            return text(503, unavailable.awsErrorDetails().errorMessage());
+            return Reply.text(503, unavailable.awsErrorDetails().errorMessage());
         }
-    }
-
-    private static Reply text(int status, String message) {
-        return Reply.of(status, Map.of("content-type", "text/plain"), bytes(message));
     }
 
     private static byte[] bytes(String text) {

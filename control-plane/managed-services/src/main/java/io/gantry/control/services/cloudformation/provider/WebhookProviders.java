@@ -13,9 +13,12 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.ProviderRequests;
 import io.gantry.control.services.cloudformation.core.ProviderRequests.Row;
+import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.resource.Providers;
+import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
+import io.gantry.control.services.ecs.agent.telemetry.WorkerReports.Received;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.lambda.core.FunctionName;
 import io.gantry.control.services.lambda.core.FunctionRevision;
@@ -84,6 +87,21 @@ public final class WebhookProviders {
             @Override
             public boolean isUnused(String logicalId) {
                 return unused.test(logicalId);
+            }
+
+            @Override
+            public String handleUrl(ResourceContext.Stack stack, String token) {
+                return publicUrl + WaitHandle.of(stack, token).path();
+            }
+
+            @Override
+            public Received signals(String handleUrl) {
+                State root = node.replica().state();
+                WaitHandle handle = WaitHandle.parse(handleUrl);
+                if (handle == null || !handle.exists(root)) {
+                    throw new ResourceException("Handle must be the Ref of a new " + StackState.WAIT_HANDLE_TYPE + '.');
+                }
+                return new Received(node.clock().nowMillis(), handle.signals(root));
             }
 
             @Override

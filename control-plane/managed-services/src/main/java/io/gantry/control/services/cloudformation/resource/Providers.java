@@ -1,10 +1,12 @@
 package io.gantry.control.services.cloudformation.resource;
 
+import io.gantry.control.services.cloudformation.core.Signal;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The Lambda functions and webhooks behind custom resources. */
+/** What answers a stack from outside: the functions and webhooks of custom resources, and the senders of signals. */
 public interface Providers {
     /** Throws unless a function exists or has a webhook, and the stack may invoke it. */
     void validate(String functionArn);
@@ -21,6 +23,19 @@ public interface Providers {
     /** Whether the setting functions names it. */
     boolean hasWebhook(String function);
 
-    /** Whether a function of the template only backs resources that Gantry implements or skips. */
+    /** Whether a function, or the notification of a lifecycle hook, only serves what Gantry implements or skips. */
     boolean isUnused(String logicalId);
+
+    /** The signals that a wait condition handle has received by a time. */
+    record Received(long nowMillis, List<Signal> signals) {}
+
+    /** The URL of a new wait condition handle. Where no stack is deployed, it leads nowhere. */
+    default String handleUrl(ResourceContext.Stack stack, String token) {
+        return token;
+    }
+
+    /** Throws unless the text is the URL of a handle. */
+    default Received signals(String handleUrl) {
+        return new Received(0, List.of());
+    }
 }

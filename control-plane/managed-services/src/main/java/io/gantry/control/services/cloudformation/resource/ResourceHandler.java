@@ -57,6 +57,7 @@ public final class ResourceHandler {
         private final Set<String> own = new TreeSet<>();
         private final Set<String> withoutEffect = new TreeSet<>();
         private final Set<String> unsupported = new TreeSet<>();
+        private final Map<String, Predicate<Properties>> unsupportedIf = new HashMap<>();
         private final Set<String> required = new TreeSet<>();
         private List<String> optional = List.of();
         private List<String> attributes;
@@ -112,6 +113,12 @@ public final class ResourceHandler {
         /** Rejects members of a model whose promise Gantry would break. */
         public Builder unsupported(String... names) {
             unsupported.addAll(List.of(names));
+            return this;
+        }
+
+        /** Rejects an accepted property if a test of all properties holds. A value that is not known yet is absent. */
+        public Builder unsupportedIf(String name, Predicate<Properties> test) {
+            unsupportedIf.put(name, test);
             return this;
         }
 
@@ -265,7 +272,7 @@ public final class ResourceHandler {
                 .filter(name -> !properties.has(name))
                 .forEach(name -> problems.add("The property %s is required.".formatted(name)));
         for (String name : properties.propertyNames()) {
-            if (isRejected(name)) {
+            if (rejects(name, properties)) {
                 problems.add("The property %s is not supported by Gantry.".formatted(name)
                         + (isWaivable(name) ? " (" + Waivers.advice(rules.type + '.' + name) + ")" : ""));
             } else if (!isKnown(name)) {
@@ -282,11 +289,28 @@ public final class ResourceHandler {
         return problems;
     }
 
-    /** Whether a property is rejected, unless the operator waives that. */
+    /** Whether a property can be rejected, and the operator can waive that. */
     public boolean isWaivable(String property) {
-        return isRejected(property)
+        return (isRejected(property) || rules.unsupportedIf.containsKey(property))
                 && !Waivers.isProtected(property)
                 && !Waivers.isProtected(rules.type.substring(rules.type.lastIndexOf(':') + 1));
+    }
+
+    /** The properties that are rejected unless the operator waives them. */
+    public List<String> needWaivers(ObjectNode properties) {
+        return properties.propertyNames().stream()
+                .filter(name -> isWaivable(name) && rejects(name, properties))
+                .toList();
+    }
+
+    private boolean rejects(String name, ObjectNode properties) {
+        var test = rules.unsupportedIf.get(name);
+        try {
+            return isRejected(name) || (test != null && test.test(Properties.of(properties)));
+        } catch (ResourceException wrongType) {
+            // A dynamic reference is still text here.
+            return false;
+        }
     }
 
     private boolean isRejected(String name) {

@@ -25,6 +25,12 @@ import tools.jackson.databind.node.ObjectNode;
 public final class BoundTemplate {
     private static final int MAX_PROBLEMS = 10;
 
+    /** The attributes of a resource that its type acts on, and reads as properties. */
+    private static final Map<String, List<String>> ATTRIBUTES_AS_PROPERTIES = Map.of(
+            "AWS::AutoScaling::AutoScalingGroup", List.of("UpdatePolicy", "CreationPolicy"),
+            "AWS::EC2::Instance", List.of("CreationPolicy"),
+            "AWS::CloudFormation::WaitCondition", List.of("CreationPolicy"));
+
     /** A DeletionPolicy or UpdateReplacePolicy. */
     public enum Policy {
         DELETE,
@@ -146,14 +152,10 @@ public final class BoundTemplate {
                 .forEach(resource -> missing.computeIfAbsent(resource.type(), _ -> new ArrayList<>())
                         .add(resource.logicalId()));
         if (!missing.isEmpty()) {
-            throw TemplateException.format(
-                    "Unrecognized resource types: %s. Gantry cannot create the resources %s. The operator can have stacks skip them: gantry waivers add %s"
-                            .formatted(
-                                    missing.keySet(),
-                                    missing.values().stream()
-                                            .flatMap(List::stream)
-                                            .toList(),
-                                    String.join(" ", missing.keySet())));
+            throw TemplateException.format("Unrecognized resource types: %s. Gantry cannot create the resources %s."
+                    .formatted(
+                            missing.keySet(),
+                            missing.values().stream().flatMap(List::stream).toList()));
         }
         Map<String, List<String>> problems = problems(types, accepted);
         problems.keySet().removeAll(skipped);
@@ -222,17 +224,15 @@ public final class BoundTemplate {
                 value.isNull() || value.isMissingNode() ? resource.json().objectNode() : Values.object(value, place);
         Evaluator.validateResourceSize(Values.size(properties), place);
         properties = InitMetadata.addTo(properties, resource, evaluator);
-        // Only this type acts on its UpdatePolicy, and reads it as a property.
-        if (resource.type().equals("AWS::AutoScaling::AutoScalingGroup")
-                && resource.json().has("UpdatePolicy")) {
-            return properties
-                    .deepCopy()
-                    .set(
-                            "UpdatePolicy",
-                            evaluator.evaluateUnder(
-                                    resource.condition(),
-                                    resource.json().path("UpdatePolicy"),
-                                    "/Resources/" + resource.logicalId() + "/UpdatePolicy"));
+        for (String name : ATTRIBUTES_AS_PROPERTIES.getOrDefault(resource.type(), List.of())) {
+            if (resource.json().has(name)) {
+                String attribute = "/Resources/" + resource.logicalId() + '/' + name;
+                JsonNode given = evaluator.evaluateUnder(
+                        resource.condition(), resource.json().path(name), attribute);
+                properties = given.isMissingNode()
+                        ? properties
+                        : properties.deepCopy().set(name, given);
+            }
         }
         return properties;
     }

@@ -9,8 +9,15 @@ import java.util.function.Predicate;
 public final class FunctionSupport {
     private FunctionSupport() {}
 
-    /** Whether a function only backs resources that are skipped, or custom resources that Gantry implements. */
+    /**
+     * Whether a function only backs resources that are skipped, or custom resources that Gantry implements. For a
+     * lifecycle hook, whether its topic leads to a function that is skipped.
+     */
     public static boolean isUnused(BoundTemplate template, String logicalId, Predicate<String> skipped) {
+        Resource subject = template.resources().get(logicalId);
+        if (subject != null && subject.type().equals("AWS::AutoScaling::LifecycleHook")) {
+            return subject.dependencies().stream().anyMatch(topic -> leadsToSkipped(template, topic, skipped));
+        }
         // The CDK names a log group after each function, and policies name functions.
         List<Resource> users = template.resources().values().stream()
                 .filter(each -> each.dependencies().contains(logicalId)
@@ -20,6 +27,15 @@ public final class FunctionSupport {
                 && users.stream()
                         .allMatch(user ->
                                 skipped.test(user.logicalId()) || isBuiltInCustomResourceOf(template, logicalId, user));
+    }
+
+    /** A topic has its subscriptions inline, or they are resources that refer to it. */
+    private static boolean leadsToSkipped(BoundTemplate template, String topic, Predicate<String> skipped) {
+        return template.resources().values().stream()
+                .filter(each -> each.type().startsWith("AWS::SNS::")
+                        && (each.logicalId().equals(topic)
+                                || each.dependencies().contains(topic)))
+                .anyMatch(each -> each.dependencies().stream().anyMatch(skipped));
     }
 
     private static boolean isBuiltInCustomResourceOf(BoundTemplate template, String logicalId, Resource user) {

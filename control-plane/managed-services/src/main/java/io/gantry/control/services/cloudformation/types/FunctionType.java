@@ -66,6 +66,7 @@ final class FunctionType {
                         "FunctionScalingConfig",
                         "PublishToLatestPublished",
                         "AcceleratorConfig")
+                .unsupportedIf("RecursiveLoop", function -> "Terminate".equals(function.text("RecursiveLoop")))
                 .create(context -> {
                     String name = context.properties()
                             .text("FunctionName", context.stack().logicalId());

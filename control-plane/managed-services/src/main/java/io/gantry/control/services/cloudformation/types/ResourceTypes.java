@@ -25,6 +25,7 @@ public final class ResourceTypes {
                     CdkTypes.all(),
                     CustomTypes.all(),
                     StackTypes.all(),
+                    WaitTypes.all(),
                     CloudMapTypes.all(),
                     CodeDeployTypes.all(),
                     EventBridgeTypes.all(),

@@ -52,7 +52,9 @@ public record SkipRules(List<String> types, TypeWaivers waivers) {
             if (types.stream()
                     .anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(resource.type()))) {
                 reasons.put(resource.logicalId(), LISTED);
-            } else if (waivers.ofType(resource.type()) != null) {
+            } else if (waivers.ofType(resource.type()) != null
+                    && (ResourceTypes.find(resource.type()) == null
+                            || WaitTypes.isSignalledByUserData(template, resource))) {
                 reasons.put(resource.logicalId(), "Skipped: the operator has waived its type.");
             } else if (UNNEEDED.containsKey(resource.type()) && !isMapped(template, resource, hasWebhook)) {
                 reasons.put(resource.logicalId(), UNNEEDED.get(resource.type()));

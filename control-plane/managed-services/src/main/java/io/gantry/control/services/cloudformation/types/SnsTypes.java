@@ -78,6 +78,9 @@ final class SnsTypes {
                 .properties(TOPIC_ATTRIBUTES)
                 .properties("Subscription")
                 .withoutEffect("DeliveryStatusLogging")
+                .unsupportedIf(
+                        "DeliveryStatusLogging",
+                        topic -> !topic.objects("DeliveryStatusLogging").isEmpty())
                 .create(context -> {
                     String name = context.properties().required("TopicName");
                     context.setAttribute("TopicName", name);

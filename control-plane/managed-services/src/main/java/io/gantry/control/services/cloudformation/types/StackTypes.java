@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackStatus;
 import software.amazon.awssdk.services.cloudformation.model.UpdateStackRequest;
 
-/** Nested stacks, and the handle that templates use as a placeholder. */
+/** Nested stacks. */
 final class StackTypes {
     private static final int MAX_PREFIX_LENGTH = 115;
 
@@ -31,29 +31,17 @@ final class StackTypes {
     private StackTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(
-                ResourceHandler.of("AWS::CloudFormation::WaitConditionHandle")
-                        .create(context -> context.identifiedBy("Id", context.token()))
-                        .build(),
-                // User data does not run, so nothing signals. Instances and groups wait for their
-                // machines.
-                ResourceHandler.of("AWS::CloudFormation::WaitCondition")
-                        .withoutEffect("Count", "Handle", "Timeout")
-                        .attributes("Id")
-                        .create(context -> context.identifiedBy("Id", context.token()))
-                        .build(),
-                ResourceHandler.of("AWS::CloudFormation::Stack")
-                        .properties("NotificationARNs", "Parameters", "TemplateURL", "TimeoutInMinutes")
-                        .required("TemplateURL")
-                        .tags("Tags")
-                        .attributes("Outputs.*", "StackId")
-                        .create(StackTypes::create)
-                        .configure(StackTypes::update)
-                        .stable(StackTypes::isStable)
-                        .delete(context ->
-                                context.call(DeleteStackRequest.builder().stackName(context.id())))
-                        .deleted(StackTypes::isDeleted)
-                        .build());
+        return List.of(ResourceHandler.of("AWS::CloudFormation::Stack")
+                .properties("NotificationARNs", "Parameters", "TemplateURL", "TimeoutInMinutes")
+                .required("TemplateURL")
+                .tags("Tags")
+                .attributes("Outputs.*", "StackId")
+                .create(StackTypes::create)
+                .configure(StackTypes::update)
+                .stable(StackTypes::isStable)
+                .delete(context -> context.call(DeleteStackRequest.builder().stackName(context.id())))
+                .deleted(StackTypes::isDeleted)
+                .build());
     }
 
     private static String create(ResourceContext context) {

@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudformation.types;
 import io.gantry.common.model.Wildcard;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,6 +27,10 @@ public record TypeWaivers(List<String> names) {
         if (parts.length == 2) {
             return handler != null && handler.isWaivable(parts[1]);
         }
+        // Gantry has this type, but runs no user data that would signal it.
+        if (name.equals(StackState.WAIT_CONDITION_TYPE)) {
+            return true;
+        }
         // A policy or certificate of a service that Gantry lacks would protect nothing here.
         String service = name.substring(0, name.lastIndexOf(':') + 1);
         return handler == null
@@ -37,7 +42,10 @@ public record TypeWaivers(List<String> names) {
     /** The waiver that covers a type which Gantry lacks; null if there is none. */
     public @Nullable String ofType(String type) {
         return names.stream()
-                .filter(name -> Wildcard.STAR.compile(name).test(type) && canWaive(type))
+                .filter(name -> (name.equals(type)
+                                || (ResourceTypes.find(type) == null
+                                        && Wildcard.STAR.compile(name).test(type)))
+                        && canWaive(type))
                 .findFirst()
                 .orElse(null);
     }

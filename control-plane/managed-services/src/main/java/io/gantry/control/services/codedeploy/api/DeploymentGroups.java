@@ -84,7 +84,6 @@ final class DeploymentGroups {
                 .rejects("onPremisesInstanceTagFilters", "onPremisesTagSet")
                 .rejectsInHandler("loadBalancerInfo.elbInfoList", "loadBalancerInfo.targetGroupInfoList")
                 .withoutEffect(
-                        "triggerConfigurations",
                         "outdatedInstancesStrategy",
                         "terminationHookEnabled",
                         "alarmConfiguration.ignorePollAlarmFailure",

@@ -16,6 +16,7 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.sns.controller.Notifications;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,8 @@ import software.amazon.awssdk.services.codedeploy.model.InstanceAction;
 import software.amazon.awssdk.services.codedeploy.model.LoadBalancerInfo;
 import software.amazon.awssdk.services.codedeploy.model.TargetGroupInfo;
 import software.amazon.awssdk.services.codedeploy.model.TargetGroupPairInfo;
+import software.amazon.awssdk.services.codedeploy.model.TriggerConfig;
+import software.amazon.awssdk.services.codedeploy.model.TriggerEventType;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /** Validates the settings of deployment groups. */
@@ -47,6 +50,7 @@ final class GroupValidator {
             .deploymentOption(DeploymentOption.WITH_TRAFFIC_CONTROL)
             .build();
     private static final int MAX_ALARMS = 50;
+    private static final int MAX_TRIGGERS = 10;
 
     private GroupValidator() {}
 
@@ -63,6 +67,7 @@ final class GroupValidator {
                 "For an ECS deployment group, the deployment style must be BLUE_GREEN and WITH_TRAFFIC_CONTROL.");
         Configs.get(context, info.deploymentConfigName());
         validate(info.autoRollbackConfiguration(), info.alarmConfiguration());
+        validateTriggers(context, info.triggerConfigurations());
         require(
                 info.ecsServices().size() == 1 && info.ecsServices().getFirst() != null,
                 "InvalidECSService",
@@ -83,6 +88,27 @@ final class GroupValidator {
                 "The ECS service %s belongs to another deployment group.".formatted(key));
         targetGroups(state, info.loadBalancerInfo());
         return key;
+    }
+
+    private static void validateTriggers(RequestContext context, List<TriggerConfig> triggers) {
+        require(
+                triggers.size() <= MAX_TRIGGERS,
+                "TriggerTargetsLimitExceeded",
+                "A deployment group has at most 10 triggers.");
+        for (TriggerConfig trigger : triggers) {
+            require(
+                    trigger != null
+                            && trigger.triggerName() != null
+                            && !trigger.triggerEvents().isEmpty()
+                            && !trigger.triggerEvents().contains(TriggerEventType.UNKNOWN_TO_SDK_VERSION),
+                    "InvalidTriggerConfig",
+                    "A trigger needs a name and known events.");
+            String topic = String.valueOf(Objects.requireNonNull(trigger).triggerTargetArn());
+            require(
+                    Notifications.isTopic(context.scope(), topic),
+                    "InvalidTriggerConfig",
+                    "The topic %s does not exist in this account and region.".formatted(topic));
+        }
     }
 
     private static ServiceKey keyOf(State state, ECSService service) {

@@ -87,6 +87,12 @@ public final class DeployState {
             .quota(100_000, "DeploymentLimitExceededException")
             .build();
 
+    /** The groups that have triggers. */
+    public static final Table<String, Present> WITH_TRIGGERS = GROUPS.table()
+            .index(
+                    "codedeploy.groups.withTriggers",
+                    row -> row.model().info().triggerConfigurations().isEmpty() ? null : row.id());
+
     private static final Table<String, Present> ACTIVE = DEPLOYMENTS
             .table()
             .index("codedeploy.deployments.active", row -> row.model().active() ? row.id() : null);

@@ -104,8 +104,9 @@ public record MappingApi(Function<String, Predicate<JsonNode>> filters) {
                         "AmazonManagedKafkaEventSourceConfig",
                         "SelfManagedKafkaEventSourceConfig",
                         "DocumentDBEventSourceConfig",
-                        "KMSKeyArn")
-                .withoutEffect("MetricsConfig", "LoggingConfig", "ProvisionedPollerConfig");
+                        "KMSKeyArn",
+                        "MetricsConfig")
+                .withoutEffect("LoggingConfig", "ProvisionedPollerConfig");
     }
 
     private static String functionArn(Scope scope, SdkPojo request) {

@@ -13,6 +13,7 @@ final class CommonResourcesTest {
 
     @Test
     void aDualStackVpcWithAPeerAndAFlowLog() {
+        stack.node.waive("ec2:FlowLogs");
         stack.deploy("""
 Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
 Other: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.1.0.0/16}}

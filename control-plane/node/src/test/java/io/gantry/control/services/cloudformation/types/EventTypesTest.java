@@ -24,6 +24,7 @@ class EventTypesTest {
 
     @Test
     void topicsSubscriptionsAndPolicies() {
+        stack.node.waive("sns:Email");
         String template = """
             Topic: {Type: AWS::SNS::Topic, Properties: {Subscription: [{Protocol: email, Endpoint: %s@example.com}] %s}}
             Separate: {Type: AWS::SNS::Subscription, Properties: {TopicArn: !Ref Topic, Protocol: email, Endpoint: separate@example.com %s}}

@@ -121,7 +121,7 @@ class ResourceSchemaTest {
                 Stack.ChangeSetId Stack.CreationTime Stack.LastUpdateTime Stack.Outputs Stack.ParentId
                 Stack.RootId Stack.StackStatus NatGateway.AutoProvisionZones NatGateway.AutoScalingIps
                 NatGateway.RouteTableId Subnet.BlockPublicAccessStates Subnet.OutpostArn
-                VPCCidrBlock.IpSource VPCCidrBlock.Ipv6AddressAttribute EventBus.Policy WaitCondition.Data Instance.State SubnetCidrBlock.IpSource SubnetCidrBlock.Ipv6AddressAttribute VPCPeeringConnection.MultipathResilienceStatus
+                VPCCidrBlock.IpSource VPCCidrBlock.Ipv6AddressAttribute EventBus.Policy Instance.State SubnetCidrBlock.IpSource SubnetCidrBlock.Ipv6AddressAttribute VPCPeeringConnection.MultipathResilienceStatus
                 ExpressGatewayService.ActiveConfigurations ExpressGatewayService.ECSManagedResourceArns
                 ExpressGatewayService.Status Function.SnapStartResponse Table.StreamArn
                 DeliverySource.Status DeliverySource.StatusReason

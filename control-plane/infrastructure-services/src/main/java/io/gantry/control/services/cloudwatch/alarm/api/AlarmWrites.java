@@ -48,7 +48,7 @@ public final class AlarmWrites {
         puts(service.writeVoid(PutMetricAlarmRequest.class, AlarmWrites::putMetricAlarm))
                 .rejects("WarmUpConfiguration", "ThresholdMetricId")
                 .restricts("ComparisonOperator", "those with a static threshold")
-                .withoutEffect("EvaluationWindow");
+                .rejects("EvaluationWindow");
         puts(service.writeVoid(PutCompositeAlarmRequest.class, AlarmWrites::putCompositeAlarm));
         onAlarms(service.writeVoid(SetAlarmStateRequest.class, AlarmWrites::setState));
         onAlarms(service.writeVoid(DeleteAlarmsRequest.class, AlarmWrites::delete));

@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types.autoscaling;
 
+import io.gantry.control.services.cloudformation.resource.CreationPolicy;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
@@ -65,6 +66,16 @@ public final class AutoScalingTypes {
                         .properties("Cooldown", "VPCZoneIdentifier", RollingUpdate.POLICY, GroupAutomationTypes.METRICS)
                         .unsupported("AvailabilityZoneIds")
                         .withoutEffect("NotificationConfiguration", "NotificationConfigurations")
+                        .unsupportedIf(
+                                "NotificationConfiguration",
+                                group -> group.object("NotificationConfiguration")
+                                        .has("TopicARN"))
+                        .unsupportedIf(
+                                "NotificationConfigurations",
+                                group -> !group.objects("NotificationConfigurations")
+                                        .isEmpty())
+                        .properties(CreationPolicy.PROPERTY)
+                        .unsupportedIf(CreationPolicy.PROPERTY, AutoScalingTypes::lacksSignals)
                         .normalize(AutoScalingTypes::normalize)
                         .create(context -> {
                             context.call(context.request(CreateAutoScalingGroupRequest.builder()));
@@ -75,6 +86,12 @@ public final class AutoScalingTypes {
                         .delete(AutoScalingTypes::delete)
                         .deleted(AutoScalingTypes::isDeleted)
                         .build());
+    }
+
+    /** An instance that joins its cluster counts as a signal, so a group must have one for each. */
+    private static boolean lacksSignals(Properties group) {
+        Integer instances = group.integer(group.json().has("DesiredCapacity") ? "DesiredCapacity" : "MinSize");
+        return instances != null && instances < CreationPolicy.signalCount(group);
     }
 
     /** A group that rejects a forced deletion is scaled to zero, and deleted once it is empty. */

@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.types.autoscaling;
 
+import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.Upserts;
@@ -34,11 +35,17 @@ final class GroupAutomationTypes {
                     String name = context.properties().required("LifecycleHookName");
                     return Upserts.requireNew(name, hookExists(context, name));
                 })
-                .configure(context -> context.call(context.request(PutLifecycleHookRequest.builder()
-                        .heartbeatTimeout(3_600)
-                        .defaultResult("ABANDON"))))
+                .configure(GroupAutomationTypes::putHook)
                 .delete(context -> context.call(context.request(DeleteLifecycleHookRequest.builder())), NOT_FOUND)
                 .build();
+    }
+
+    private static void putHook(ResourceContext context) {
+        Properties hook = context.providers().isUnused(context.stack().logicalId())
+                ? context.properties().without("NotificationTargetARN", "RoleARN")
+                : context.properties();
+        context.call(hook.into(
+                PutLifecycleHookRequest.builder().heartbeatTimeout(3_600).defaultResult("ABANDON")));
     }
 
     private static boolean hookExists(ResourceContext context, String name) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.services.cloudformation.resource.CreationPolicy;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
@@ -36,7 +37,7 @@ final class Ec2InstanceTypes {
 
     /** A machine cannot be changed, so what AWS updates with a restart replaces it. */
     private static ResourceHandler instance() {
-        return Ec2Tags.tagged("AWS::EC2::Instance")
+        return CreationPolicy.withoutSignals(Ec2Tags.tagged("AWS::EC2::Instance"))
                 .model(RunInstancesRequest::builder)
                 .properties("AvailabilityZone", "IamInstanceProfile")
                 .withoutEffect(
@@ -46,6 +47,7 @@ final class Ec2InstanceTypes {
                         "PropagateTagsToVolumeOnCreation",
                         "SourceDestCheck",
                         "Tenancy")
+                .unsupportedIf("BlockDeviceMappings", LaunchTemplateTypes::encryptsDisk)
                 .normalize(Ec2InstanceTypes::normalize)
                 .replacedBy("InstanceType", "UserData")
                 .attributes(

@@ -83,6 +83,11 @@ final class LaunchTemplateTypes {
                 .toString();
     }
 
+    static boolean encryptsDisk(Properties machine) {
+        return machine.objects("BlockDeviceMappings").stream()
+                .anyMatch(disk -> disk.object("Ebs").flag("Encrypted", false));
+    }
+
     private static ResourceHandler configuration() {
         return ResourceHandler.of("AWS::AutoScaling::LaunchConfiguration")
                 .name("LaunchConfigurationName", MAX_NAME_LENGTH)
@@ -97,6 +102,7 @@ final class LaunchTemplateTypes {
                         "KernelId",
                         "PlacementTenancy",
                         "RamDiskId")
+                .unsupportedIf("BlockDeviceMappings", LaunchTemplateTypes::encryptsDisk)
                 .replacedByAllBut()
                 .create(context -> {
                     String name = context.properties().required("LaunchConfigurationName");
