@@ -29,7 +29,7 @@ x-worker-settings: &worker-settings
   GANTRY_ENDPOINTS: http://n1:8700,http://n2:8700,http://n3:8700
   GANTRY_CREDENTIALS_FILE: /credentials/root
   GANTRY_ENGINE: docker
-  GANTRY_IMAGE_PULL_BEHAVIOR: prefer-cached
+  GANTRY_IMAGE_PULL_BEHAVIOR: prefer-local
   # The workers share one machine; each one offers this much of it.
   GANTRY_CPU: ${GANTRY_WORKER_CPU:-1024}
   GANTRY_MEMORY: ${GANTRY_WORKER_MEMORY:-1024}

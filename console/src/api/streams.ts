@@ -26,7 +26,7 @@ export function openStream(
     socket.binaryType = "arraybuffer";
     const ended = new Promise<number | null>((resolve, reject) => {
         // A browser hides why a handshake was rejected.
-        const action = kind === "exec" ? "ecs:ExecuteCommand" : "gantry:StreamLogs";
+        const action = kind === "exec" ? "ecs:ExecuteCommand (and gantry:EnterTask, unless the task has enableExecuteCommand)" : "gantry:StreamLogs";
         let cause = `The stream could not be opened. It needs the permission ${action}, the container, and its worker connected.`;
         socket.addEventListener("open", () => (cause = "The connection has ended."));
         socket.addEventListener("close", () => reject(new Error(cause)));

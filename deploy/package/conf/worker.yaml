@@ -101,7 +101,8 @@ credentials-file: /etc/gantry/credentials
 #introspection-port: 51678
 
 # default: pull, and make do with what is there if that fails; always: pull or fail;
-# once: pull what was not pulled before; prefer-cached: pull what is not there.
+# once: pull what was not pulled before; prefer-cached: pull what is not there;
+# prefer-local: as default, but do not pull what was built or loaded on this machine.
 #image-pull-behavior: default
 
 # A pull ends without any progress for so long, and after so long in all.
@@ -120,10 +121,15 @@ credentials-file: /etc/gantry/credentials
 #image-cleanup-exclude:
 #  - registry.example.com/base:1
 
-# Logins of registries in the form of Amazon's agent, docker or dockercfg; otherwise the Docker
-# configuration of the worker's user counts.
+# Logins of registries that every task may use, in the form of Amazon's agent: docker or dockercfg.
 #engine-auth-type: docker
 #engine-auth-data: '{"registry.example.com":{"username":"me","password":"secret"}}'
+
+# A file of "docker login" or "podman login" whose logins every task may use; none if not set.
+#engine-auth-file: /etc/gantry/registries/config.json
+
+# Whether every task may get images, secrets and environment files with this machine's AWS credentials.
+#share-aws-credentials: false
 
 # Registries whose images are pulled from a mirror first, as REGISTRY=MIRROR.
 #registry-mirrors: [docker.io=harbor.example.com/hub]

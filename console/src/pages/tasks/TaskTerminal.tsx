@@ -27,7 +27,8 @@ export function TaskTerminal({ task }: { task: Wire<Task> }) {
                 <Terminal task={task} container={open} />
             ) : (
                 <Text size="sm" c="dimmed">
-                    A shell needs the permission ecs:ExecuteCommand, and an image that contains one.
+                    A shell needs the permission ecs:ExecuteCommand, and an image that contains one. If the task was
+                    started without enableExecuteCommand, it also needs gantry:EnterTask.
                 </Text>
             )}
         </Section>

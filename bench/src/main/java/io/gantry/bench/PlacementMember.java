@@ -76,7 +76,7 @@ final class PlacementMember {
                 var leader = new LoopThread("leader");
                 var patrol = new LoopThread("patrol");
                 var sessions = new LoopThread("sessions");
-                var outbound = new OutboundClient(OutboundPolicy.DEFAULT, List::of)) {
+                var outbound = new OutboundClient(OutboundPolicy.DEFAULT, OutboundClient.Installation.NONE)) {
             var webhooks = new HttpWebhooks(outbound, new NodeCalls());
             store.join();
             var random = new SecureRandom();

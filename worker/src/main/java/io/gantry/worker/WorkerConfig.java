@@ -149,6 +149,8 @@ public record WorkerConfig(
             "SECRETS_MANAGER_ENDPOINT",
             "S3_ENDPOINT",
             "ECR_ENDPOINT",
+            "SHARE_AWS_CREDENTIALS",
+            "ENGINE_AUTH_FILE",
             "REGISTRY_MIRRORS",
             "ENVIRONMENT_FILES_DIR");
 
@@ -224,7 +226,8 @@ public record WorkerConfig(
                         service(settings, "SECRETS_MANAGER_ENDPOINT"),
                         service(settings, "S3_ENDPOINT"),
                         service(settings, "ECR_ENDPOINT"),
-                        settings.list("ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
+                        settings.list("ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text))),
+                        settings.flag("SHARE_AWS_CREDENTIALS", false)),
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings),
                 HostPortSettings.ranges(settings),
@@ -247,7 +250,9 @@ public record WorkerConfig(
         ImageSettings defaults = ImageSettings.defaults();
         return new ImageSettings(
                 data.resolve("images.json"),
-                engineAuth(settings),
+                settings.isSet("ENGINE_AUTH_FILE")
+                        ? engineAuth(settings).withFile(settings.path("ENGINE_AUTH_FILE"))
+                        : engineAuth(settings),
                 settings.duration("IMAGE_PULL_INACTIVITY_TIMEOUT", defaults.inactivity()),
                 settings.duration("IMAGE_PULL_TIMEOUT", defaults.limit()),
                 settings.integer("IMAGE_PULLS", defaults.parallel(), 1, MAX_PULLS),

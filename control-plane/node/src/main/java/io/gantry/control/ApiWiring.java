@@ -83,6 +83,7 @@ final class ApiWiring {
         node.metrics.workloads(
                 new WorkloadCollector(raft::state, node.logic.ecs().telemetry(), node.clock, audience));
         console = ConsoleWiring.of(config, raft, node.context);
+        var recorder = new SessionRecorder(node.context.calls(), node.clock, config.dataDirectory());
         streams = new Streams(
                 vertx,
                 console.forStreams(authentication),
@@ -91,17 +92,11 @@ final class ApiWiring {
                 raft,
                 new SessionMessenger(node.logic.ecs().sessions(), node.live),
                 new Streams.Settings(config.node(), config.nodeUrl()),
+                recorder,
                 observer()::answered);
         node.logic.ecs().taskCommands().bind(streams);
         channels = new DataChannels(
-                vertx,
-                streams,
-                raft,
-                node.clock,
-                config.node(),
-                this::address,
-                node.security.tls(),
-                new SessionRecorder(node.context.calls(), node.clock, config.dataDirectory()));
+                vertx, streams, raft, node.clock, config.node(), this::address, node.security.tls(), recorder);
         modules = new ArrayList<>(node.logic.modules());
         modules.add(new SessionApi(node.logic.ecs().context(), channels));
         Path auditDirectory = config.dataDirectory().resolve("audit");

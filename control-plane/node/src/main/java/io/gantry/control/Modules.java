@@ -287,7 +287,10 @@ public final class Modules implements Schema.Source {
         return new WorkerAuthorization(
                 node.replica(),
                 authorizer,
-                new ManagedResourceGuard(node.replica(), catalog, new OperationAuthorization(authorizer, catalog)));
+                new ManagedResourceGuard(
+                        node.replica(),
+                        catalog,
+                        new OperationAuthorization(authorizer, catalog, node.calls()::needsOperator)));
     }
 
     /** The ids of all blobs that the rows of a state refer to. */

@@ -47,14 +47,14 @@ import io.gantry.control.startup.LiveStoreAddresses;
 import io.gantry.control.startup.NodeStorage;
 import io.gantry.control.startup.PublicEndpointProbe;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts what is behind a node's API: the log, the live store, storage and the services. */
@@ -108,7 +108,7 @@ final class NodeWiring {
                         AuditSegments.SEGMENTS.name()));
         closer.on(commands.startMeasuring());
         outbound = closer.on(new OutboundClient(
-                config.limits().outbound(), this::ports, () -> raft.state().accounts()));
+                config.limits().outbound(), addresses(config.functions().values())));
         peerClient = closer.on(new PeerClient(tls, config.tls().statusToken()));
         peerCalls = new PeerCalls(raft, this::members, config.node(), peerClient, clock);
         storage = NodeStorage.open(config, peerCalls, closer);
@@ -161,7 +161,12 @@ final class NodeWiring {
 
     private void bindPrometheus() {
         // The operator chose this address, so the rules for users' addresses do not apply.
-        var prometheus = closer.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
+        var prometheus = closer.on(new OutboundClient(PrometheusConfig.OUTBOUND, new OutboundClient.Installation() {
+            @Override
+            public boolean isOfOperator(String account, URI target) {
+                return true;
+            }
+        }));
         context.metrics()
                 .bind(new Prometheus(
                         config.prometheus().url(), config.prometheus().accounts(), prometheus));
@@ -170,7 +175,7 @@ final class NodeWiring {
     private Choices choices() {
         var credentials = new RootCredentials(config.rootCredentials());
         // Unauthenticated callers cause these calls, so they must not use the shares of accounts.
-        var identityProviders = closer.on(new OutboundClient(config.limits().outbound(), this::ports));
+        var identityProviders = closer.on(new OutboundClient(config.limits().outbound(), addresses(List.of())));
         return new Choices(
                 () -> new InstallationIdentity(config.region(), config.account(), credentials.readOrGenerate()),
                 config.policy(),
@@ -189,12 +194,8 @@ final class NodeWiring {
                 config.acme());
     }
 
-    /** The API, Raft and live-store ports of all members. */
-    private List<InetSocketAddress> ports() {
-        return members().stream()
-                .flatMap(peer -> IntStream.rangeClosed(peer.basePort(), peer.livePort())
-                        .mapToObj(port -> InetSocketAddress.createUnresolved(peer.host(), port)))
-                .toList();
+    private InstallationAddresses addresses(Collection<URI> configured) {
+        return new InstallationAddresses(this::members, raft::state, Set.copyOf(configured));
     }
 
     private RaftConfig raftConfig(@Nullable UUID joins) {

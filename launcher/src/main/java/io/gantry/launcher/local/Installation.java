@@ -254,8 +254,8 @@ public record Installation(
                 credentials-file: %s
                 efs-dir: %s
                 engine: %s
-                # No registry may be in reach; what is on the machine will do.
-                image-pull-behavior: prefer-cached
+                # An image that was built on this machine needs no registry.
+                image-pull-behavior: prefer-local
                 # The workers share this machine. On a small one they offer more CPU than it has.
                 cpu: %d
                 memory: %d

@@ -127,7 +127,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         settings.put("data-dir", layout.data(machine).toString());
         settings.put("credentials-file", layout.workerCredentials(machine).toString());
         settings.put("engine", installation.engineName());
-        settings.put("image-pull-behavior", "prefer-cached");
+        settings.put("image-pull-behavior", "prefer-local");
         settings.put("metadata-port", machine.port());
         settings.put("awsvpc", "auto");
         settings.put("tunnel-address", LocalProcess.HOST);

@@ -66,7 +66,7 @@ class InstallationTest {
     void changedAddedAndRemovedSettingsStay() throws IOException {
         installation.save();
         edit(worker, "cluster: default", "cluster: mine # why\nstop-timeout: 5s");
-        String edited = edit(worker, "image-pull-behavior: prefer-cached\n", "");
+        String edited = edit(worker, "image-pull-behavior: prefer-local\n", "");
         installation.save();
         assertThat(worker).hasContent(edited);
     }

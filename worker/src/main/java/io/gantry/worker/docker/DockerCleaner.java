@@ -68,9 +68,10 @@ final class DockerCleaner {
         return wanted;
     }
 
-    /** The pull behaviour that prefers cached images disables their cleanup, as with Amazon's agent. */
+    /** A pull behaviour that prefers the machine's images disables their cleanup, as with Amazon's agent. */
     private boolean cleansImages() {
         return settings.pullBehavior() != PullBehavior.PREFER_CACHED
+                && settings.pullBehavior() != PullBehavior.PREFER_LOCAL
                 && !settings.images().cleanup().interval().isZero();
     }
 

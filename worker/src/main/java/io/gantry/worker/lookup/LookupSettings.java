@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param region of whatever does not name its own
  * @param environmentFiles directories whose files containers may take their variables from
+ * @param sharesAwsCredentials whether lookups for tasks may use the AWS credentials of the worker's machine
  */
 public record LookupSettings(
         String region,
         @Nullable URI secretsManager,
         @Nullable URI s3,
         @Nullable URI ecr,
-        List<Path> environmentFiles) {
+        List<Path> environmentFiles,
+        boolean sharesAwsCredentials) {
     public LookupSettings {
         environmentFiles = List.copyOf(environmentFiles);
     }

@@ -39,7 +39,8 @@ public final class Lookups implements ContainerNeeds {
                 installation,
                 new ExecutionRole(pushed, CREDENTIALS_LIMIT),
                 new AwsClient(authorities),
-                new WorkerAwsCredentials(installation, WorkerAwsCredentials::defaultChain));
+                new WorkerAwsCredentials(
+                        installation, settings.sharesAwsCredentials() ? WorkerAwsCredentials::defaultChain : List::of));
     }
 
     Lookups(

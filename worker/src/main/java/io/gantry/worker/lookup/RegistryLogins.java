@@ -109,7 +109,7 @@ final class RegistryLogins {
         return value;
     }
 
-    /** Null leaves the image to the container engine's logins and to the cache. */
+    /** Null leaves the image to the configured logins and to the cache. */
     private @Nullable RegistryLogin fromEcrOrNull(EcrAuthData wanted, ExecutionRole.@Nullable Key issued)
             throws InterruptedException {
         try {
@@ -117,7 +117,7 @@ final class RegistryLogins {
         } catch (IOException failure) {
             log.atWarn()
                     .addKeyValue("error", failure.getMessage())
-                    .log("no login from ECR, trying the engine's logins and a cached image");
+                    .log("no login from ECR, trying the configured logins and a cached image");
             return null;
         }
     }

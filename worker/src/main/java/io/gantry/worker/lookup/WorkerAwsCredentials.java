@@ -74,9 +74,10 @@ final class WorkerAwsCredentials {
     ExecutionRole.Key require(ExecutionRole.Key issued, URI endpoint) throws IOException {
         ExecutionRole.Key key = choose(issued, endpoint);
         if (key == null) {
-            throw new IOException("the worker has no AWS credentials for "
-                    + endpoint.getHost()
-                    + "; give it AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE or an instance profile");
+            throw new IOException(
+                    "the worker has no AWS credentials for "
+                            + endpoint.getHost()
+                            + "; set share-aws-credentials: true, and give it AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE or an instance profile");
         }
         return key;
     }

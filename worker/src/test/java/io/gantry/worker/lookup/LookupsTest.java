@@ -73,7 +73,7 @@ final class LookupsTest {
 
     private Lookups lookups() {
         LookupSettings settings =
-                new LookupSettings("us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory));
+                new LookupSettings("us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory), true);
         var installation = new OwnInstallation(
                 List.of(URI.create("http://127.0.0.1:1")),
                 () -> new AccessKey("GANTRYKEY", "unused", null),

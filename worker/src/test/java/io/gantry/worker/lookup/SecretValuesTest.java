@@ -34,7 +34,7 @@ final class SecretValuesTest {
 
     private final FakeAws node = new FakeAws();
     private final Lookups lookups = new Lookups(
-            new LookupSettings("us-east-1", null, null, null, List.of()),
+            new LookupSettings("us-east-1", null, null, null, List.of(), false),
             new OwnInstallation(
                     List.of(node.uri()),
                     () -> new AccessKey(FakeAws.KEY, FakeAws.SECRET, FakeAws.TOKEN),

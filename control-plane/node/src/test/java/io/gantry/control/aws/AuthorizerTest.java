@@ -107,7 +107,7 @@ class AuthorizerTest {
 
     @Test
     void anUndeclaredOperationIsNeverAllowed() {
-        var undeclared = new OperationAuthorization(authorizer, new ApiCatalog(List.of()));
+        var undeclared = new OperationAuthorization(authorizer, new ApiCatalog(List.of()), _ -> false);
         var request = ListClustersRequest.builder().build();
         Caller admin = caller("admin", allow("*", "*"));
         assertThatThrownBy(() -> undeclared.check(admin, "ecs", "ListClusters", request))

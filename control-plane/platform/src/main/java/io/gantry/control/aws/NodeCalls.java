@@ -5,7 +5,9 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
 import io.gantry.control.aws.policy.ServicePrincipal;
+import io.gantry.control.aws.webhook.LoopbackUrls;
 import io.gantry.control.aws.webhook.WebhookClient;
+import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -121,6 +123,14 @@ public final class NodeCalls {
     public WebhookClient webhooks(String account) {
         Binding bound = binding;
         return bound == null ? (_, _, _, _) -> starting() : bound.webhooks().forAccount(account);
+    }
+
+    /** See {@link WebhookClient#needsOperator}. */
+    public boolean needsOperator(URI webhook) {
+        Binding bound = binding;
+        return bound == null
+                ? LoopbackUrls.addressOf(webhook) != null
+                : bound.webhooks().needsOperator(webhook);
     }
 
     /** The error of a failed {@link #call}. */

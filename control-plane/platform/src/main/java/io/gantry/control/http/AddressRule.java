@@ -50,6 +50,10 @@ public record AddressRule(@Nullable String name, @Nullable IpRange network, int 
         return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).toLowerCase(Locale.ROOT);
     }
 
+    boolean isWildcard() {
+        return name != null && name.startsWith("*");
+    }
+
     boolean isSingleAddress() {
         return network != null && network.prefix() == network.bits();
     }
@@ -59,7 +63,7 @@ public record AddressRule(@Nullable String name, @Nullable IpRange network, int 
             return false;
         }
         if (name != null) {
-            return name.startsWith("*")
+            return isWildcard()
                     ? canonical(host).endsWith(name.substring(1))
                     : canonical(host).equals(name);
         }

@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.gantry.control.aws.webhook.LoopbackUrls;
 import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.aws.webhook.WebhookClient.Response;
 import io.gantry.control.kernel.budget.SharedSlots;
@@ -19,18 +20,13 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,29 +38,43 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
 
     private record Transport(Vertx vertx, HttpClient http) {}
 
+    /** What the client must know of its installation. */
+    public interface Installation {
+        /** Has no accounts, nodes or workers. */
+        Installation NONE = new Installation() {};
+
+        default OwnAddresses addresses() {
+            return OwnAddresses.NONE;
+        }
+
+        /** The accounts that each get a share of the calls. */
+        default Set<String> accounts() {
+            return Set.of();
+        }
+
+        /** Whether the operator has chosen a URL that is called for an account. */
+        default boolean isOfOperator(String account, URI target) {
+            return LoopbackUrls.addressOf(target) != null;
+        }
+    }
+
     private final OutboundPolicy policy;
-    private final Supplier<List<InetSocketAddress>> controlPlane;
+    private final Installation installation;
     private final SharedSlots calls;
-    private final Supplier<Set<String>> accounts;
     private @Nullable Transport transport;
     private boolean closed;
 
-    /**
-     * Starts no thread before the first call.
-     *
-     * @param controlPlane the unresolved hosts and ports on which nodes listen
-     */
-    public OutboundClient(OutboundPolicy policy, Supplier<List<InetSocketAddress>> controlPlane) {
-        this(policy, controlPlane, Set::of);
+    /** Starts no thread before the first call. */
+    public OutboundClient(OutboundPolicy policy, Installation installation) {
+        this.policy = policy;
+        this.installation = installation;
+        this.calls = new SharedSlots(policy.maxCalls());
     }
 
-    /** The same with a share of the calls for each of some accounts. */
-    public OutboundClient(
-            OutboundPolicy policy, Supplier<List<InetSocketAddress>> controlPlane, Supplier<Set<String>> accounts) {
-        this.accounts = accounts;
-        this.policy = policy;
-        this.controlPlane = controlPlane;
-        this.calls = new SharedSlots(policy.maxCalls());
+    @Override
+    public boolean needsOperator(URI target) {
+        InetAddress loopback = LoopbackUrls.addressOf(target);
+        return loopback != null && !policy.opensMachine(target.getHost(), loopback, portOf(target));
     }
 
     /**
@@ -94,7 +104,7 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
 
     private CompletableFuture<Response> send(
             String account, HttpMethod method, URI target, Map<String, String> headers, String body, Duration timeout) {
-        if (!calls.tryAcquire(accounts.get(), account)) {
+        if (!calls.tryAcquire(installation.accounts(), account)) {
             return CompletableFuture.failedFuture(new IOException(
                     calls.hasFree(1)
                             ? FairShare.exceeded(account, "outbound-max-calls")
@@ -103,7 +113,7 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
         var result = new CompletableFuture<Response>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         Thread.startVirtualThread(() -> {
             try {
-                HttpClientRequest request = connect(method, target);
+                HttpClientRequest request = connect(account, method, target);
                 headers.forEach(request::putHeader);
                 // Closing ends a response that is too large or too slow.
                 var _ = result.whenComplete((_, _) -> request.connection().close());
@@ -118,16 +128,19 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
         return result.whenComplete((_, _) -> calls.release(account, 1));
     }
 
-    private HttpClientRequest connect(HttpMethod method, URI target) throws IOException, InterruptedException {
+    private HttpClientRequest connect(String account, HttpMethod method, URI target)
+            throws IOException, InterruptedException {
         boolean tls = "https".equalsIgnoreCase(target.getScheme());
         String host = target.getHost();
         if (host == null || !(tls || "http".equalsIgnoreCase(target.getScheme()))) {
             throw new OutboundRejectedException("the target is not an http or https URL");
         }
-        int port = target.getPort() >= 0 ? target.getPort() : tls ? 443 : 80;
+        int port = portOf(target);
+        OwnAddresses own = installation.addresses();
+        boolean ofOperator = installation.isOfOperator(account, target);
         InetAddress[] addresses = InetAddress.getAllByName(host);
         for (InetAddress address : addresses) {
-            String denial = policy.denial(host, address, port, isControlPlane(address, port));
+            String denial = policy.denial(host, address, port, own.destinationOf(address, port), ofOperator);
             if (denial != null) {
                 throw new OutboundRejectedException(host + ':' + port + ' ' + denial);
             }
@@ -149,26 +162,8 @@ public final class OutboundClient implements WebhookClient, AutoCloseable {
         }
     }
 
-    private boolean isControlPlane(InetAddress address, int port) throws IOException {
-        for (InetSocketAddress node : controlPlane.get()) {
-            if (node.getPort() == port
-                    && (isLocal(address) || resolve(node.getHostString()).contains(address))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean isLocal(InetAddress address) throws IOException {
-        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    }
-
-    private static List<InetAddress> resolve(String host) {
-        try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException nodeIsDown) {
-            return List.of();
-        }
+    private static int portOf(URI target) {
+        return target.getPort() >= 0 ? target.getPort() : "https".equalsIgnoreCase(target.getScheme()) ? 443 : 80;
     }
 
     private void read(HttpClientResponse response, CompletableFuture<Response> result) {

@@ -37,21 +37,29 @@ public record OutboundPolicy(List<AddressRule> allow, List<AddressRule> deny, in
     /**
      * Why a resolved address may not be called; null if it may.
      *
-     * @param controlPlane whether a node of this installation listens there
+     * @param ofOperator whether the operator has chosen the URL
      */
-    @Nullable String denial(String host, InetAddress address, int port, boolean controlPlane) {
+    @Nullable String denial(String host, InetAddress address, int port, Destination destination, boolean ofOperator) {
         List<AddressRule> allowing =
                 allow.stream().filter(rule -> rule.matches(host, address, port)).toList();
         if (allowing.stream().anyMatch(AddressRule::isSingleAddress)) {
             return null;
         }
-        if (controlPlane) {
+        if (destination == Destination.NODE_PORT) {
             return "is a port of the control plane";
         }
         if (RESERVED.stream().anyMatch(rule -> rule.matches(host, address, port))) {
             return "is a link-local or reserved address";
         }
+        if (destination == Destination.MACHINE && !ofOperator && !opensMachine(host, address, port)) {
+            return "is on a machine of this installation, and not in outbound-allow";
+        }
         boolean denied = allowing.isEmpty() && deny.stream().anyMatch(rule -> rule.matches(host, address, port));
         return denied ? "is in outbound-deny" : null;
+    }
+
+    /** Whether all users may call this on an own machine. A wildcard is not enough: others may control its names. */
+    boolean opensMachine(String host, InetAddress address, int port) {
+        return allow.stream().anyMatch(rule -> !rule.isWildcard() && rule.matches(host, address, port));
     }
 }

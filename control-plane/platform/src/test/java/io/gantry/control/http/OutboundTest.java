@@ -34,30 +34,35 @@ class OutboundTest {
 
     @ParameterizedTest
     @CsvSource({
-        ",, 10.1.2.3, false, true",
-        ",, 127.0.0.1, false, true",
-        ",, 169.254.169.254, false, false",
-        ",, ::ffff:169.254.170.2, false, false",
-        ",, 64:ff9b::169.254.169.254, false, false",
-        ",, fe80::1, false, false",
-        ",, fd00:ec2::254, false, false",
-        ",, 0.0.0.0, false, false",
-        ",, 10.1.2.3, true, false",
-        "10.0.0.0/8,, 10.1.2.3, true, false",
-        "*.example.com,, 169.254.169.254, false, false",
-        "169.254.1.1:443,, 169.254.1.1, false, true",
-        "169.254.1.1:80,, 169.254.1.1, false, false",
-        ", 10.0.0.0/9, 10.127.255.255, false, false",
-        ", 10.0.0.0/9, 10.128.0.0, false, true",
-        ", [FD00::]/8, fd12::1, false, false",
-        ", *.Example.com, 10.1.2.3, false, false",
-        ", *.ample.com, 10.1.2.3, false, true",
-        ", *, 10.1.2.3, false, false",
-        "hook.example.com, *, 10.1.2.3, false, true"
+        ",, 10.1.2.3, OTHER, true",
+        ",, 127.0.0.1, MACHINE, false",
+        ",, 10.1.2.3, MACHINE, false",
+        "*,, 10.1.2.3, MACHINE, false",
+        "*.example.com,, 127.0.0.1, MACHINE, false",
+        "hook.example.com,, 127.0.0.1, MACHINE, true",
+        "10.0.0.0/8,, 10.1.2.3, MACHINE, true",
+        ",, 169.254.169.254, OTHER, false",
+        ",, ::ffff:169.254.170.2, OTHER, false",
+        ",, 64:ff9b::169.254.169.254, OTHER, false",
+        ",, fe80::1, OTHER, false",
+        ",, fd00:ec2::254, OTHER, false",
+        ",, 0.0.0.0, OTHER, false",
+        ",, 10.1.2.3, NODE_PORT, false",
+        "10.0.0.0/8,, 10.1.2.3, NODE_PORT, false",
+        "*.example.com,, 169.254.169.254, OTHER, false",
+        "169.254.1.1:443,, 169.254.1.1, OTHER, true",
+        "169.254.1.1:80,, 169.254.1.1, OTHER, false",
+        ", 10.0.0.0/9, 10.127.255.255, OTHER, false",
+        ", 10.0.0.0/9, 10.128.0.0, OTHER, true",
+        ", [FD00::]/8, fd12::1, OTHER, false",
+        ", *.Example.com, 10.1.2.3, OTHER, false",
+        ", *.ample.com, 10.1.2.3, OTHER, true",
+        ", *, 10.1.2.3, OTHER, false",
+        "hook.example.com, *, 10.1.2.3, OTHER, true"
     })
-    void thePolicyDecides(String allow, String deny, String address, boolean controlPlane, boolean allowed) {
-        String denial =
-                policy(allow, deny).denial("Hook.example.com.", InetAddress.ofLiteral(address), 443, controlPlane);
+    void thePolicyDecides(String allow, String deny, String address, Destination destination, boolean allowed) {
+        String denial = policy(allow, deny)
+                .denial("Hook.example.com.", InetAddress.ofLiteral(address), 443, destination, false);
         assertThat(denial == null).isEqualTo(allowed);
     }
 
@@ -80,9 +85,15 @@ class OutboundTest {
     @Test
     void aNodesPortIsDeniedUnderAnyName() throws IOException {
         try (var mock = mock();
-                var client = new OutboundClient(
-                        policy(null, null),
-                        () -> List.of(InetSocketAddress.createUnresolved("127.0.0.1", mock.getLocalPort())))) {
+                var client = new OutboundClient(policy(null, null), new OutboundClient.Installation() {
+                    @Override
+                    public OwnAddresses addresses() {
+                        return new OwnAddresses(
+                                List.of(InetSocketAddress.createUnresolved("127.0.0.1", mock.getLocalPort())),
+                                Set.of(),
+                                Set.of());
+                    }
+                })) {
             for (String host : List.of("127.0.0.1", "localhost", "2130706433", "[::ffff:127.0.0.1]")) {
                 URI target = URI.create("http://" + host + ':' + mock.getLocalPort());
                 assertThatThrownBy(() -> client.post(target, Map.of(), "", LONG).join())
@@ -90,6 +101,54 @@ class OutboundTest {
                         .hasMessageContaining("a port of the control plane");
             }
         }
+    }
+
+    @Test
+    void theLoopbackIsDeniedUnlessTheOperatorChoseTheUrl() throws IOException {
+        var ofUsers = new OutboundClient.Installation() {
+            @Override
+            public boolean isOfOperator(String account, URI target) {
+                return false;
+            }
+        };
+        try (var mock = mock();
+                var client = new OutboundClient(policy(null, null), ofUsers)) {
+            for (String host : List.of("127.0.0.1", "LOCALHOST", "2130706433", "[::ffff:127.0.0.1]")) {
+                URI target = URI.create("http://" + host + ':' + mock.getLocalPort());
+                assertThat(client.needsOperator(target)).as(host).isTrue();
+                assertThatThrownBy(() -> client.post(target, Map.of(), "", LONG).join())
+                        .hasMessageContaining("is on a machine of this installation");
+            }
+        }
+    }
+
+    @Test
+    void anAllowedPortOfTheLoopbackNeedsNoOperator() {
+        try (var client = new OutboundClient(policy("127.0.0.1:9000", null), OutboundClient.Installation.NONE)) {
+            assertThat(client.needsOperator(URI.create("http://localhost:9000/a")))
+                    .isFalse();
+            assertThat(client.needsOperator(URI.create("http://localhost:9001/a")))
+                    .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "203.0.113.1, 8700, NODE_PORT",
+        "203.0.113.1, 22, MACHINE",
+        "203.0.113.2, 443, MACHINE",
+        "203.0.113.3, 443, OTHER",
+        "203.0.113.3, 22, MACHINE",
+        "203.0.113.4, 22, OTHER",
+        "127.9.9.9, 80, MACHINE"
+    })
+    void onlyTheWebPortsOfBalancersAreOpenAmongOwnAddresses(String address, int port, Destination expected)
+            throws IOException {
+        var own = new OwnAddresses(
+                List.of(InetSocketAddress.createUnresolved("203.0.113.1", 8700)),
+                Set.of(InetAddress.ofLiteral("203.0.113.2"), InetAddress.ofLiteral("203.0.113.3")),
+                Set.of(InetAddress.ofLiteral("203.0.113.3")));
+        assertThat(own.destinationOf(InetAddress.ofLiteral(address), port)).isEqualTo(expected);
     }
 
     private static void respond(Socket call, String response) throws IOException {
@@ -105,7 +164,12 @@ class OutboundTest {
         var policy = new OutboundPolicy(List.of(), List.of(), 1024, 2);
         try (var slow = mock();
                 var fast = mock();
-                var client = new OutboundClient(policy, List::of, () -> Set.of("a", "b"))) {
+                var client = new OutboundClient(policy, new OutboundClient.Installation() {
+                    @Override
+                    public Set<String> accounts() {
+                        return Set.of("a", "b");
+                    }
+                })) {
             var _ = client.forAccount("a").post(url(slow), Map.of(), "", LONG);
             assertThatThrownBy(() -> client.forAccount("a")
                             .post(url(slow), Map.of(), "", LONG)
@@ -122,7 +186,7 @@ class OutboundTest {
     @Test
     void aRedirectIsNotFollowedAndAnUnfinishedResponseTimesOut() throws IOException {
         try (var mock = mock();
-                var client = new OutboundClient(policy(null, null), List::of)) {
+                var client = new OutboundClient(policy(null, null), OutboundClient.Installation.NONE)) {
             var redirected = client.post(url(mock), Map.of(), "", LONG);
             try (Socket call = mock.accept()) {
                 assertThatThrownBy(

@@ -3,6 +3,7 @@ package io.gantry.worker.docker.image;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,8 +29,24 @@ public final class ContainerEngineAuth {
 
     private final Map<String, RegistryLogin> byRegistry;
 
+    private final @Nullable Path file;
+
     private ContainerEngineAuth(Map<String, RegistryLogin> byRegistry) {
+        this(byRegistry, null);
+    }
+
+    private ContainerEngineAuth(Map<String, RegistryLogin> byRegistry, @Nullable Path file) {
         this.byRegistry = Map.copyOf(byRegistry);
+        this.file = file;
+    }
+
+    /** Adds a file of Docker or Podman, whose logins count for the registries that these lack. */
+    public ContainerEngineAuth withFile(Path stored) {
+        return new ContainerEngineAuth(byRegistry, stored);
+    }
+
+    @Nullable Path file() {
+        return file;
     }
 
     /** How the data are written. */

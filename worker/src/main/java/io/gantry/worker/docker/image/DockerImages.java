@@ -10,6 +10,7 @@ import io.gantry.worker.docker.connection.ContainerEngineKind;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class DockerImages {
     private final ImageSettings settings;
     private final PulledImages memory;
     private final Semaphore slots;
-    private final StoredLogins storedLogins = new StoredLogins(System.getenv());
+
     private @Nullable ContainerEngineKind kind;
     private final Map<PullKey, CompletableFuture<@Nullable String>> underWay = new ConcurrentHashMap<>();
 
@@ -96,10 +97,16 @@ public final class DockerImages {
         if (here == null || use == ImageAccess.Use.DENIED) {
             return null;
         }
-        boolean local =
-                ImageName.of(image).digestAmong(here.getRepoDigests()) == null && !memory.wasPulled(id(here), image);
         return new Copy(
-                id(here), cachedDigest(image, here), local, isGoodEnough(image), use == ImageAccess.Use.WITH_LOGIN);
+                id(here),
+                cachedDigest(image, here),
+                isLocal(image, here),
+                isGoodEnough(image, here, access),
+                use == ImageAccess.Use.WITH_LOGIN);
+    }
+
+    private boolean isLocal(String image, InspectImageResponse here) {
+        return ImageName.of(image).digestAmong(here.getRepoDigests()) == null && !memory.wasPulled(id(here), image);
     }
 
     PulledImages memory() {
@@ -135,7 +142,7 @@ public final class DockerImages {
     @Nullable String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
-        if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image)) {
+        if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image, here, access)) {
             if (use == ImageAccess.Use.WITH_LOGIN) {
                 // Fails if the task may not read it.
                 var _ = source.login();
@@ -174,7 +181,7 @@ public final class DockerImages {
         return access.useOf(image, names, memory.grantsOf(id(here)));
     }
 
-    /** Tries the task's login, then that of the engine. */
+    /** Tries the task's login, then the one that the operator has configured for all tasks. */
     private @Nullable String pullWithLogins(
             String image, @Nullable RegistryLogin ofTask, ImageAccess access, Retries retries)
             throws InterruptedException {
@@ -195,7 +202,9 @@ public final class DockerImages {
     private @Nullable RegistryLogin engineLogin(String image) throws InterruptedException {
         ImageName name = ImageName.of(image);
         RegistryLogin configured = settings.auth().of(name);
-        RegistryLogin login = configured == null ? storedLogins.of(name) : configured;
+        Path file = settings.auth().file();
+        RegistryLogin login =
+                configured == null && file != null ? new StoredLogins(file, System.getenv()).of(name) : configured;
         // It has the rights of the user who logged in on this machine, under any address of the
         // nodes.
         return login != null && EcrImage.isGantryPassword(login.password()) ? null : login;
@@ -227,10 +236,13 @@ public final class DockerImages {
         return String.valueOf(image.getId());
     }
 
-    private boolean isGoodEnough(String image) {
+    private boolean isGoodEnough(String image, InspectImageResponse here, ImageAccess access) {
         return switch (behavior) {
             case DEFAULT, ALWAYS -> false;
             case ONCE -> memory.knows(image);
+            case PREFER_LOCAL ->
+                ImageName.of(image).digest() != null
+                        || (isLocal(image, here) && !access.equals(ImageAccess.AUTHORIZED));
             case PREFER_CACHED -> true;
         };
     }
@@ -327,21 +339,26 @@ public final class DockerImages {
         ImageName name = ImageName.of(pullKey.image());
         InspectImageResponse before = inspect(pullKey.image());
         log.atInfo().addKeyValue("image", pullKey.image()).log("pull begins");
-        PullImageCmd command = client.pullImageCmd(name.from()).withTag(name.tagOrDigest());
-        RegistryLogin login = pullKey.login();
-        if (login != null) {
-            String server = login.server();
-            AuthConfig auth = new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
-            command.withAuthConfig(
-                    login.username().equals(ContainerEngineAuth.TOKEN_USER)
-                            ? auth.withIdentityToken(login.password())
-                            : auth.withUsername(login.username()).withPassword(login.password()));
-        }
+        PullImageCmd command = client.pullImageCmd(name.from())
+                .withTag(name.tagOrDigest())
+                .withAuthConfig(authConfig(name, pullKey.login()));
         try (PullProgress progress = new PullProgress(pullKey.image())) {
             command.exec(progress);
             progress.await(inactivity, limit);
             return remember(pullKey, before, progress);
         }
+    }
+
+    /** It is empty without a login, because the client would otherwise send what "docker login" has stored. */
+    private static AuthConfig authConfig(ImageName name, @Nullable RegistryLogin login) {
+        if (login == null) {
+            return new AuthConfig().withRegistryAddress(name.registry());
+        }
+        String server = login.server();
+        AuthConfig auth = new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
+        return login.username().equals(ContainerEngineAuth.TOKEN_USER)
+                ? auth.withIdentityToken(login.password())
+                : auth.withUsername(login.username()).withPassword(login.password());
     }
 
     private @Nullable String remember(PullKey pullKey, @Nullable InspectImageResponse before, PullProgress progress)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The settings for pulling and removing images.
  *
  * @param memory the file that remembers which images were pulled; null to forget with the process
- * @param auth logins of the operator; where they know none, the user's docker configuration counts
+ * @param auth the logins that the operator has configured for all tasks
  * @param inactivity a pull without progress for this long is aborted
  * @param limit of a whole pull
  * @param parallel pulls of different images at a time

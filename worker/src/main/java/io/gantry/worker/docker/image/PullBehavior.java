@@ -8,6 +8,8 @@ public enum PullBehavior {
     ALWAYS,
     /** Fetched the first time in the life of this worker process. */
     ONCE,
+    /** As the default, but an image that was built or loaded here, or is named by its digest, is not fetched. */
+    PREFER_LOCAL,
     /** Fetched only if it is not here. */
     PREFER_CACHED
 }

@@ -7,8 +7,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,53 +17,35 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Finds what {@code docker login} and {@code podman login} stored, in files or credential helpers. */
+/** Finds what {@code docker login} or {@code podman login} stored in one file, or in its credential helpers. */
 final class StoredLogins {
     private static final Logger log = LoggerFactory.getLogger(StoredLogins.class);
     private static final int HELPER_TIMEOUT_SECONDS = 30;
     private static final int MAX_HELPER_OUTPUT_BYTES = 1 << 20;
 
+    private final Path file;
     private final Map<String, String> environment;
 
-    StoredLogins(Map<String, String> environment) {
+    StoredLogins(Path file, Map<String, String> environment) {
+        this.file = file;
         this.environment = environment;
     }
 
-    /** Reads the files each time, so that a new login needs no restart. */
+    /** Reads the file each time, so that a new login needs no restart. */
     @Nullable RegistryLogin of(ImageName image) throws InterruptedException {
-        for (Path file : files()) {
-            try {
-                RegistryLogin login = Files.exists(file) ? in(file, image) : null;
-                if (login != null) {
-                    return login;
-                }
-            } catch (IOException | JacksonException failure) {
-                // A parser's message would show parts of a password.
-                log.atWarn()
-                        .addKeyValue("file", file)
-                        .addKeyValue("error", failure instanceof IOException ? failure.toString() : "not JSON")
-                        .log("stored registry login is not usable");
-            }
+        try {
+            return read(image);
+        } catch (IOException | JacksonException failure) {
+            // A parser's message would show parts of a password.
+            log.atWarn()
+                    .addKeyValue("file", file)
+                    .addKeyValue("error", failure instanceof IOException ? failure.toString() : "not JSON")
+                    .log("stored registry login is not usable");
+            return null;
         }
-        return null;
     }
 
-    private List<Path> files() {
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-        List<Path> files = new ArrayList<>();
-        files.add(Path.of(environment.getOrDefault("DOCKER_CONFIG", home + "/.docker"), "config.json"));
-        String podman = environment.get("REGISTRY_AUTH_FILE");
-        String runtime = environment.get("XDG_RUNTIME_DIR");
-        if (podman != null) {
-            files.add(Path.of(podman));
-        } else if (runtime != null) {
-            files.add(Path.of(runtime, "containers/auth.json"));
-        }
-        files.add(Path.of(home, ".config/containers/auth.json"));
-        return files;
-    }
-
-    private @Nullable RegistryLogin in(Path file, ImageName image) throws IOException, InterruptedException {
+    private @Nullable RegistryLogin read(ImageName image) throws IOException, InterruptedException {
         JsonNode config = AcsJson.mapper().readTree(Files.readAllBytes(file));
         String server =
                 image.registry().equals(ImageName.DOCKER_HUB) ? "https://index.docker.io/v1/" : image.registry();

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.core.DefaultDockerClientConfig;
+import com.github.dockerjava.core.DockerClientImpl;
+import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.gantry.common.check.Check;
 import io.gantry.common.net.TestRegistry;
 import io.gantry.worker.docker.connection.DockerConnection;
@@ -325,5 +328,38 @@ final class DockerImagesTest {
                 .isNull();
         assertThat(images(PullBehavior.PREFER_CACHED).provide(image, NO_LOGIN, SHARED))
                 .isNull();
+    }
+
+    @Test
+    void preferringLocalImagesStillNoticesAMovedTag() throws Exception {
+        String first = registry().put("app", "1", content);
+        String image = image("app:1");
+        DockerImages pulls = images(PullBehavior.PREFER_LOCAL);
+        assertThat(pulls.provide(image, NO_LOGIN, SHARED)).isEqualTo(first);
+        images.add(registry().host() + "/app@" + first);
+        String second = registry().put("app", "1", content + "new");
+        assertThat(pulls.provide(image, NO_LOGIN, SHARED)).isEqualTo(second);
+    }
+
+    @Test
+    void theLoginsOfTheWorkersUserAreNotSent() throws Exception {
+        registry().put("secret", "1", content);
+        registry().require("joe", "hush");
+        Files.writeString(
+                directory.resolve("config.json"),
+                "{\"auths\":{\"%s\":{\"auth\":\"am9lOmh1c2g=\"}}}"
+                        .formatted(registry().host()));
+        var config = DefaultDockerClientConfig.createDefaultConfigBuilder()
+                .withDockerHost(DockerConnection.settings().getDockerHost().toString())
+                .withDockerConfig(directory.toString())
+                .build();
+        try (var http = new ZerodepDockerHttpClient.Builder()
+                        .dockerHost(config.getDockerHost())
+                        .build();
+                var loggedIn = DockerClientImpl.getInstance(config, http)) {
+            DockerImages pulls = images(loggedIn, PullBehavior.DEFAULT, settings(1, Duration.ofMinutes(1)));
+            assertThatThrownBy(() -> pulls.provide(image("secret:1"), NO_LOGIN, SHARED))
+                    .hasMessageFindingMatch("no basic auth credentials|unauthorized");
+        }
     }
 }

@@ -18,7 +18,9 @@ final class StoredLoginsTest {
     Path home;
 
     private RegistryLogin login(String image) throws InterruptedException {
-        return new StoredLogins(Map.of("HOME", home.toString(), "PATH", home.toString())).of(ImageName.of(image));
+        return new StoredLogins(
+                        home.resolve(".docker/config.json"), Map.of("HOME", home.toString(), "PATH", home.toString()))
+                .of(ImageName.of(image));
     }
 
     private Path write(String name, String content) throws IOException {
@@ -55,12 +57,11 @@ final class StoredLoginsTest {
     }
 
     @Test
-    void podmansFileCountsAlsoBesideAnUnusableOneOfDocker() throws Exception {
+    void noOtherFileCountsEvenIfTheConfiguredOneIsUnusable() throws Exception {
         write(".config/containers/auth.json", JOE.formatted(""));
         for (String config : new String[] {"{", "", "{\"credsStore\":\"missing\"}"}) {
             write(".docker/config.json", config);
-
-            assertThat(login("r.example/app")).isEqualTo(new RegistryLogin("joe", "hush", null));
+            assertThat(login("r.example/app")).isNull();
         }
     }
 }

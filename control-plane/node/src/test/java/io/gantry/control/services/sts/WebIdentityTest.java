@@ -41,7 +41,8 @@ import software.amazon.awssdk.services.sts.model.InvalidIdentityTokenException;
 /** The provider is a mock on the loopback, to which the test redirects every fetch. */
 class WebIdentityTest {
     private final TestNode node = new TestNode();
-    private final OutboundClient outbound = new OutboundClient(OutboundPolicy.DEFAULT, List::of);
+    private final OutboundClient outbound =
+            new OutboundClient(OutboundPolicy.DEFAULT, OutboundClient.Installation.NONE);
     private final List<String> fetched = new CopyOnWriteArrayList<>();
     private volatile ECKey published;
     private volatile int status = 200;

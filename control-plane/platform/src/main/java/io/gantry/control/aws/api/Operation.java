@@ -16,6 +16,7 @@ import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.state.Token;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -59,6 +60,7 @@ public final class Operation<Q extends SdkPojo> {
     private final List<Consumer<Q>> validators = new ArrayList<>();
     private final List<Precondition> preconditions = new ArrayList<>();
     private @Nullable BiFunction<Scope, Q, List<Delegation>> delegations;
+    private Function<Q, Collection<String>> webhooks = _ -> List.of();
     private @Nullable Function<String, RuntimeException> delegationError;
     private String action;
     private Level level;
@@ -171,6 +173,21 @@ public final class Operation<Q extends SdkPojo> {
         return alsoNeeds((_, request) -> RequestMembers.roles(request).stream()
                 .map(role -> Permission.of("iam:PassRole", role).with("iam:PassedToService", toService))
                 .toList());
+    }
+
+    /** Stores the URLs of webhooks that are at some paths. One of the loopback needs an operator. */
+    public Operation<Q> storesWebhooks(String... paths) {
+        return storesWebhooks(request -> RequestMembers.texts(request, paths));
+    }
+
+    /** The same with a function. Texts that are no URLs do not count. */
+    public Operation<Q> storesWebhooks(Function<Q, Collection<String>> urls) {
+        webhooks = urls;
+        return this;
+    }
+
+    Collection<String> webhooksOf(SdkPojo request) {
+        return webhooks.apply(type.cast(request));
     }
 
     /** Needs further actions. */

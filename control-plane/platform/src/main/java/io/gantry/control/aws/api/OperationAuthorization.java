@@ -1,5 +1,6 @@
 package io.gantry.control.aws.api;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.WireException;
@@ -11,12 +12,21 @@ import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.ServicePrincipal;
+import io.gantry.control.aws.webhook.LoopbackUrls;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.function.Predicate;
 import software.amazon.awssdk.core.SdkPojo;
 
-/** Authorizes operations by their declarations. */
-public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog) implements Authorization {
+/**
+ * Authorizes operations by their declarations.
+ *
+ * @param needsOperator whether only an operator may store a webhook
+ */
+public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog, Predicate<URI> needsOperator)
+        implements Authorization {
     @Override
     public void check(Caller caller, String service, String name, SdkPojo request) {
         Operation<?> operation = catalog.operationOf(request);
@@ -38,6 +48,9 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog) 
                     scope -> operation.permissionsOf(scope, request),
                     scope -> operation.resourcePolicyOf(scope, request));
             operation.authorizeDelegations(authorizer, caller, request);
+            if (operation.webhooksOf(request).stream().anyMatch(this::isReserved)) {
+                requireLoopback(caller);
+            }
         } catch (WireException failure) {
             if (service.equals("ec2") && failure.kind() == WireException.Kind.DENIED) {
                 throw AwsErrors.of(
@@ -46,6 +59,30 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog) 
                         "You are not authorized to perform this operation. " + failure.getMessage());
             }
             throw failure;
+        }
+    }
+
+    private boolean isReserved(String webhook) {
+        try {
+            return needsOperator.test(new URI(webhook));
+        } catch (URISyntaxException neverCalled) {
+            return false;
+        }
+    }
+
+    private void requireLoopback(Caller caller) {
+        State root = authorizer.currentState();
+        String reason =
+                "Only an operator can aim a webhook at the loopback, unless the setting outbound-allow has its address.";
+        if (!Callers.namespace(root, caller.identity())
+                .account()
+                .equals(Check.present(root.realm(), "realm").account())) {
+            throw new WireException(WireException.Kind.DENIED, reason);
+        }
+        try {
+            authorizer.requireOperator(caller, LoopbackUrls.CALL);
+        } catch (WireException denied) {
+            throw new WireException(denied.kind(), reason + ' ' + denied.getMessage());
         }
     }
 

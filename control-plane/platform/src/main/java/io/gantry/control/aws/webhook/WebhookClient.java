@@ -16,4 +16,9 @@ public interface WebhookClient {
     default WebhookClient forAccount(String account) {
         return this;
     }
+
+    /** Whether only an operator may store a URL, because it names the loopback and no setting opens that. */
+    default boolean needsOperator(URI target) {
+        return LoopbackUrls.addressOf(target) != null;
+    }
 }

@@ -141,6 +141,7 @@ final class ServiceOperations {
     private static Operation<?> service(Operation<?> operation) {
         String connect = "serviceConnectConfiguration.";
         return TaskOperations.volumes(operation)
+                .storesWebhooks("deploymentConfiguration.lifecycleHooks.hookTargetArn")
                 .rejects("vpcLatticeConfigurations", "gatewayConnectors", "monitoring")
                 .rejectsInHandler(
                         "loadBalancers.loadBalancerName",

@@ -175,7 +175,7 @@ public final class DataChannels implements CommandSessions {
                 .onSuccess(socket -> {
                     socket.pause();
                     var other = new Peer(socket, vertx.getOrCreateContext());
-                    upgrade(request, client -> streams.splice(other, client));
+                    upgrade(request, client -> streams.splice(other, client, null));
                 })
                 .onFailure(gone -> upgrade(
                         request,

@@ -12,11 +12,12 @@ import software.amazon.awssdk.services.ecs.model.ExecuteCommandResponse;
 
 /** Audits a command of the console or of {@code gantry exec} as a call of ExecuteCommand. */
 record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamRequest streamRequest) {
-    void opened(Target target) {
+    void opened(Target target, String session) {
         write(
                 ExecuteCommandResponse.builder()
                         .taskArn(target.taskArn())
                         .containerName(target.container())
+                        .session(begun -> begun.sessionId(session))
                         .interactive(streamRequest.tty())
                         .build(),
                 null);
@@ -34,7 +35,7 @@ record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamReque
                 .cluster(streamRequest.cluster())
                 .task(streamRequest.task())
                 .container(streamRequest.container())
-                .command(streamRequest.command().stream().map(ExecAudit::quoted).collect(Collectors.joining(" ")))
+                .command(command())
                 .interactive(streamRequest.tty())
                 .build();
         var http = new HttpRequest("GET", "/", null, caller.headers(), new byte[0], caller.remote());
@@ -47,6 +48,11 @@ record ExecAudit(Consumer<Dispatcher.Answered> audit, Caller caller, StreamReque
                 request,
                 response,
                 problem));
+    }
+
+    /** The command as one line for a shell. */
+    String command() {
+        return streamRequest.command().stream().map(ExecAudit::quoted).collect(Collectors.joining(" "));
     }
 
     private static String quoted(String word) {

@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogEventsRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Writes the output of ended ECS Exec sessions to CloudWatch Logs and S3, as the task's role.
+ * Writes the output of ended ECS Exec sessions to CloudWatch Logs and S3.
  *
  * @param directory holds the output of running sessions
  */
@@ -39,10 +39,11 @@ public record SessionRecorder(NodeCalls calls, Clock clock, Path directory) {
     }
 
     Transcript open(String session, String command, Logging logging) {
-        return new Transcript(directory, "Session started on %s: %s\n".formatted(clock.now(), command), file -> {
-            reportFailure(session, () -> toLogGroup(session, logging, file));
-            reportFailure(session, () -> toBucket(session, logging, file));
-        });
+        return new Transcript(
+                directory, "Session started on %s: %s\n".formatted(clock.now(), command), logging.required(), file -> {
+                    reportFailure(session, () -> toLogGroup(session, logging, file));
+                    reportFailure(session, () -> toBucket(session, logging, file));
+                });
     }
 
     private void toLogGroup(String session, Logging logging, FileChannel file) throws IOException {
@@ -98,13 +99,12 @@ public record SessionRecorder(NodeCalls calls, Clock clock, Path directory) {
                 .key(key)
                 .contentType("text/plain")
                 .build();
-        retry(() ->
-                new ObjectWriter(calls).put(logging.taskRole(), request, Channels.newInputStream(file.position(0))));
+        retry(() -> new ObjectWriter(calls).put(logging.writer(), request, Channels.newInputStream(file.position(0))));
     }
 
     private void call(Logging logging, SdkPojo request) throws IOException {
         String token = UUID.randomUUID().toString();
-        retry(() -> calls.callBlocking(logging.taskRole(), request, SdkPojo.class, token));
+        retry(() -> calls.callBlocking(logging.writer(), request, SdkPojo.class, token));
     }
 
     private static void retry(Write write) throws IOException {

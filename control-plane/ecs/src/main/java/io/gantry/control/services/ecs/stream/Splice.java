@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relays messages between two sockets, with back-pressure: the bytes in flight in one direction stay below
@@ -29,6 +30,7 @@ final class Splice implements ActiveStream {
     private final Peer client;
     private final Peer worker;
     private final Duration beat;
+    private final @Nullable Transcript transcript;
     private final StreamHeartbeat heartbeat;
     private final Consumer<ActiveStream> ended;
     private final Flow fromClient;
@@ -41,9 +43,17 @@ final class Splice implements ActiveStream {
      * Two paused sockets.
      *
      * @param beat between pings, which keep idle streams alive; a worker that answers none of three is lost
+     * @param transcript null if the output is not recorded
      * @param ended called once
      */
-    Splice(Vertx vertx, Peer client, Peer worker, Duration beat, Consumer<ActiveStream> ended) {
+    Splice(
+            Vertx vertx,
+            Peer client,
+            Peer worker,
+            Duration beat,
+            @Nullable Transcript transcript,
+            Consumer<ActiveStream> ended) {
+        this.transcript = transcript;
         this.vertx = vertx;
         this.client = client;
         this.worker = worker;
@@ -67,6 +77,7 @@ final class Splice implements ActiveStream {
             worker.socket().binaryMessageHandler(this::fromWorker);
             worker.socket().textMessageHandler(this::fromWorker);
             worker.socket().exceptionHandler(failure -> {});
+            record(new byte[0]);
             fromWorker.begin();
         });
         client.run(() -> {
@@ -84,7 +95,25 @@ final class Splice implements ActiveStream {
 
     private void fromWorker(Buffer message) {
         heartbeat.heard();
+        if (transcript != null && message.length() > 0) {
+            record(message.getBytes(1, message.length()));
+        }
         fromWorker.pass(message);
+    }
+
+    /** Output that is not recorded yet counts as in flight. */
+    private void record(byte[] output) {
+        if (transcript != null) {
+            fromWorker.hold(output.length);
+            transcript.append(
+                    output,
+                    failure -> worker.run(() -> {
+                        fromWorker.passed(output.length);
+                        if (failure != null) {
+                            end(failure);
+                        }
+                    }));
+        }
     }
 
     private void fromWorker(String message) {
@@ -131,6 +160,9 @@ final class Splice implements ActiveStream {
             return false;
         }
         vertx.cancelTimer(timer);
+        if (transcript != null) {
+            transcript.close();
+        }
         ended.accept(this);
         return true;
     }
@@ -163,12 +195,16 @@ final class Splice implements ActiveStream {
 
         private void pass(int bytes, Function<WebSocket, Future<Void>> message) {
             long cost = bytes + OVERHEAD_BYTES;
+            hold(cost);
+            to.write(message, () -> from.run(() -> passed(cost)));
+        }
+
+        private void hold(long cost) {
             underWay += cost;
             if (underWay >= WINDOW_BYTES && !paused) {
                 paused = true;
                 from.socket().pause();
             }
-            to.write(message, () -> from.run(() -> passed(cost)));
         }
 
         private void passed(long cost) {

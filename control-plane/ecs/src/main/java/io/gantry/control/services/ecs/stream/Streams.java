@@ -8,6 +8,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
@@ -15,6 +16,8 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.api.task.CommandSessions.Logging;
+import io.gantry.control.services.ecs.api.task.SessionLogs;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -43,6 +46,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.ecs.model.EcsException;
 
 /**
  * Holds the streams of this node: clients connect here, and their workers dial back to here. A client's upgrade is
@@ -54,12 +58,16 @@ public final class Streams implements AutoCloseable {
     private static final Duration FRESH_LIMIT = Duration.ofSeconds(2);
     private static final int ID_BYTES = 16;
 
+    /** The operator call whose permission it takes to enter a task without {@code enableExecuteCommand}. */
+    private static final String ENTER_TASK = "enter-task";
+
     private final Vertx vertx;
     private final Upgrades upgrades;
     private final Authorizer authorizer;
     private final Replica replica;
     private final WorkerMessenger messenger;
     private final Settings settings;
+    private final SessionRecorder recorder;
     private final Consumer<Dispatcher.Answered> audit;
     private final RandomGenerator random = new SecureRandom();
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
@@ -67,6 +75,8 @@ public final class Streams implements AutoCloseable {
     private volatile boolean closed;
 
     private record Awaited(String account, WorkerId worker, CompletableFuture<Peer> socket) {}
+
+    private record Opened(Peer worker, @Nullable Transcript transcript) {}
 
     /**
      * The node's address and limits.
@@ -93,7 +103,9 @@ public final class Streams implements AutoCloseable {
             Replica replica,
             WorkerMessenger messenger,
             Settings settings,
+            SessionRecorder recorder,
             Consumer<Dispatcher.Answered> audit) {
+        this.recorder = recorder;
         this.audit = audit;
         this.vertx = vertx;
         this.upgrades = new Upgrades(vertx, authentication, virtualThreads);
@@ -118,8 +130,8 @@ public final class Streams implements AutoCloseable {
         upgrades.open(
                 request,
                 caller -> authorizeAndCall(StreamRequest.of(kind, parameters(request.params())), caller),
-                this::splice,
-                worker -> worker.close(Splice.GOING_AWAY, "the client has left"));
+                (opened, client) -> splice(opened.worker(), client, opened.transcript()),
+                opened -> opened.worker().close(Splice.GOING_AWAY, "the client has left"));
     }
 
     private static Map<String, List<String>> parameters(MultiMap given) {
@@ -128,7 +140,7 @@ public final class Streams implements AutoCloseable {
         return parameters;
     }
 
-    private Peer authorizeAndCall(StreamRequest streamRequest, Caller caller) {
+    private Opened authorizeAndCall(StreamRequest streamRequest, Caller caller) {
         var record = new ExecAudit(audit, caller, streamRequest);
         try {
             ClusterState state = visible(fresh(), caller.identity());
@@ -140,13 +152,31 @@ public final class Streams implements AutoCloseable {
                         "AccessDeniedException",
                         "Only a key of the account may read the output of the tasks that Gantry manages, or run commands in them.");
             }
+            Logging logging = streamRequest.kind() == Kind.EXEC ? admitCommand(state, target, caller) : null;
             Peer worker = call(streamRequest, target, caller.identity());
-            record.opened(target);
-            return worker;
+            String session = "ecs-execute-command-" + id().substring(0, 17);
+            record.opened(target, session);
+            return new Opened(worker, logging == null ? null : recorder.open(session, record.command(), logging));
         } catch (RuntimeException failure) {
             StreamRefused rejection = Upgrades.refusal(failure);
             record.rejected(rejection);
             throw rejection;
+        }
+    }
+
+    /** Returns where the command's output is recorded, if it is. */
+    private @Nullable Logging admitCommand(ClusterState state, Target target, Caller caller) {
+        Task task = target.task();
+        try {
+            if (!task.executeCommand()) {
+                authorizer.requireOperator(caller, ENTER_TASK);
+            }
+            return SessionLogs.of(state, task, target.container());
+        } catch (WireException denied) {
+            throw new WireException(
+                    denied.kind(), "The task was started without enableExecuteCommand. " + denied.getMessage());
+        } catch (EcsException unrecordable) {
+            throw StreamRefused.badRequest(String.valueOf(unrecordable.getMessage()));
         }
     }
 
@@ -288,8 +318,8 @@ public final class Streams implements AutoCloseable {
     }
 
     /** Relays messages between two paused sockets. */
-    void splice(Peer worker, Peer client) {
-        var splice = new Splice(vertx, client, worker, settings.beat(), this::ended);
+    void splice(Peer worker, Peer client, @Nullable Transcript transcript) {
+        var splice = new Splice(vertx, client, worker, settings.beat(), transcript, this::ended);
         register(splice, worker, splice::start);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node that holds the worker's connection, as far as is known
  */
-record Target(WorkerId worker, String node, String taskArn, String container) {
+record Target(WorkerId worker, String node, Task task, String taskArn, String container) {
     private static final int ID_LENGTH = 32;
     private static final int MAX_LISTED_MATCHES = 5;
 
@@ -44,6 +44,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         return new Target(
                 worker.id(),
                 Check.present(worker.node(), worker),
+                task,
                 Arn.ecs(realm.region(), realm.account(), "task/" + task.cluster() + '/' + task.id())
                         .toString(),
                 container.name());

@@ -23,19 +23,28 @@ final class Transcript {
             Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
     private final Path directory;
     private final String header;
+    private final boolean required;
     private final Consumer<FileChannel> upload;
     private @Nullable FileChannel file;
+    /** Why no further output is recorded. */
+    private @Nullable String stopped;
 
-    Transcript(Path directory, String header, Consumer<FileChannel> upload) {
+    Transcript(Path directory, String header, boolean required, Consumer<FileChannel> upload) {
+        this.required = required;
         this.directory = directory;
         this.header = header;
         this.upload = upload;
     }
 
     /** Calls {@code done} on any thread, with null or with the reason why the session must end. */
-    void append(byte[] output, Consumer<@Nullable String> done) {
+    synchronized void append(byte[] output, Consumer<@Nullable String> done) {
         if (!writer.isShutdown()) {
-            writer.execute(() -> done.accept(write(output)));
+            writer.execute(() -> {
+                if (stopped == null) {
+                    stopped = write(output);
+                }
+                done.accept(required ? stopped : null);
+            });
         }
     }
 
@@ -50,9 +59,13 @@ final class Transcript {
                 Channels.newOutputStream(file).write(header.getBytes(StandardCharsets.UTF_8));
             }
             Channels.newOutputStream(file).write(output);
-            return file.size() > MAX_BYTES
-                    ? "The session has ended, as its log has reached %d MiB.".formatted(MAX_BYTES >> 20)
-                    : null;
+            if (file.size() <= MAX_BYTES) {
+                return null;
+            }
+            String full = "log has reached %d MiB.".formatted(MAX_BYTES >> 20);
+            Channels.newOutputStream(file)
+                    .write(("\nNo more is recorded, as the " + full).getBytes(StandardCharsets.UTF_8));
+            return "The session has ended, as its " + full;
         } catch (IOException failure) {
             log.atWarn().setCause(failure).log("a session cannot be recorded");
             return "The session has ended, as the node cannot record it.";
@@ -60,7 +73,7 @@ final class Transcript {
     }
 
     /** Uploads the output, unless nothing was appended. */
-    void close() {
+    synchronized void close() {
         writer.execute(() -> {
             try (FileChannel written = file) {
                 if (written != null) {

@@ -103,7 +103,7 @@ class ExecuteCommandTest {
 
         var logging = fixture.commands.getLast().logging();
         assertThat(logging.destination()).isEqualTo(exec.logConfiguration());
-        assertThat(logging.taskRole().role()).isEqualTo(new AssumedRole(role, task, true));
+        assertThat(logging.writer().role()).isEqualTo(new AssumedRole(role, task, true));
 
         var encrypted = exec.toBuilder()
                 .logConfiguration(l -> l.cloudWatchLogGroupName("exec").cloudWatchEncryptionEnabled(true))

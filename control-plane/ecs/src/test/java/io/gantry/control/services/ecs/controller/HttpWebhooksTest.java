@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpWebhooksTest {
     private final CopyOnWriteArrayList<String> heard = new CopyOnWriteArrayList<>();
-    private final OutboundClient client = new OutboundClient(OutboundPolicy.DEFAULT, List::of);
+    private final OutboundClient client = new OutboundClient(OutboundPolicy.DEFAULT, OutboundClient.Installation.NONE);
     private final HttpWebhooks webhooks = new HttpWebhooks(client, new NodeCalls());
     private final HttpServer server;
 

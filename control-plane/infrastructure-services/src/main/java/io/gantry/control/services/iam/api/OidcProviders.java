@@ -44,6 +44,7 @@ final class OidcProviders {
     static void declare(IamOperations api) {
         api.write(CreateOpenIdConnectProviderRequest.class, OidcProviders::create)
                 .creates(PROVIDER, request -> String.valueOf(request.url()).replaceFirst("^" + SCHEME, ""))
+                .storesWebhooks("Url")
                 .rejects("ContextProvider", "IdentityCenterInstanceArn");
         api.read(GetOpenIdConnectProviderRequest.class, OidcProviders::describe).on(PROVIDER);
         api.read(ListOpenIdConnectProvidersRequest.class, (iam, _) -> list(iam));

@@ -65,6 +65,7 @@ public record Subscriptions(SnsSettings settings) {
                 .condition("sns:Protocol", SubscribeRequest::protocol)
                 .condition("sns:Endpoint", SubscribeRequest::endpoint)
                 .alsoNeeds((_, request) -> invocation(request))
+                .storesWebhooks("Endpoint")
                 .sensitive("Endpoint")
                 .rejectsIf(
                         "Protocol",

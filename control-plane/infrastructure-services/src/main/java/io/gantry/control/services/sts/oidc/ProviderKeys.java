@@ -4,6 +4,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.gantry.common.time.Clock;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.webhook.LoopbackUrls;
 import java.net.URI;
 import java.text.ParseException;
 import java.time.Duration;
@@ -65,11 +66,11 @@ final class ProviderKeys {
     private CompletableFuture<JWKSet> fetch(String issuer) {
         return CompletableFuture.completedFuture(issuer + "/.well-known/openid-configuration")
                 .thenCompose(address -> documents.fetch(URI.create(address)))
-                .thenCompose(discovery -> documents.fetch(keysAddress(discovery)))
+                .thenCompose(discovery -> documents.fetch(keysAddress(issuer, discovery)))
                 .thenApply(ProviderKeys::parse);
     }
 
-    private static URI keysAddress(String discovery) {
+    private static URI keysAddress(String issuer, String discovery) {
         URI address;
         try {
             address = JSONObjectUtils.getURI(JSONObjectUtils.parse(discovery), "jwks_uri");
@@ -78,6 +79,9 @@ final class ProviderKeys {
         }
         if (address == null || !"https".equals(address.getScheme())) {
             throw new IllegalArgumentException("its discovery document has no jwks_uri with https");
+        }
+        if (LoopbackUrls.addressOf(address) != null && LoopbackUrls.addressOf(URI.create(issuer)) == null) {
+            throw new IllegalArgumentException("its discovery document has a jwks_uri on the loopback");
         }
         return address;
     }

@@ -52,6 +52,7 @@ final class AppRevisions {
     static void declare(ServiceApi service) {
         service.writeVoid(RegisterApplicationRevisionRequest.class, AppRevisions::add)
                 .on(APPLICATION)
+                .storesWebhooks(request -> AppSpec.hooksIn(request.revision()))
                 .rejectsInHandler("revision.s3Location", "revision.gitHubLocation");
         service.read(GetApplicationRevisionRequest.class, AppRevisions::get).on(APPLICATION);
         service.read(BatchGetApplicationRevisionsRequest.class, AppRevisions::batchGet)

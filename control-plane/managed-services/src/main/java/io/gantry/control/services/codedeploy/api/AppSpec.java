@@ -2,8 +2,10 @@ package io.gantry.control.services.codedeploy.api;
 
 import io.gantry.common.config.MalformedTextException;
 import io.gantry.common.config.Yaml;
+import io.gantry.common.wire.WireException;
 import io.gantry.control.services.codedeploy.core.Stage;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.codedeploy.model.CodeDeployException;
 import software.amazon.awssdk.services.codedeploy.model.InvalidRevisionException;
 import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
@@ -222,5 +225,14 @@ record AppSpec(
     static CodeDeployException invalid(String message) {
         return (CodeDeployException)
                 InvalidRevisionException.builder().message(message).build();
+    }
+
+    /** The hooks of a revision; none if it is not valid, or only names a registered one. */
+    static Collection<String> hooksIn(@Nullable RevisionLocation revision) {
+        try {
+            return of(revision).hooks().values();
+        } catch (AwsServiceException | WireException leftToTheHandler) {
+            return List.of();
+        }
     }
 }

@@ -38,6 +38,7 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
         service.write(CreateDeploymentRequest.class, this::create)
                 .on(GROUP)
                 .delegates(DeploymentDelegations::of)
+                .storesWebhooks(request -> AppSpec.hooksIn(request.revision()))
                 .rejectsInHandler("targetInstances", "revision.s3Location", "revision.gitHubLocation")
                 .withoutEffect(
                         "ignoreApplicationStopFailures",

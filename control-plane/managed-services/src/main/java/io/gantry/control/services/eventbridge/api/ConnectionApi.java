@@ -58,10 +58,12 @@ final class ConnectionApi {
         service.write(CreateConnectionRequest.class, ConnectionApi::create)
                 .creates(CONNECTION)
                 .sensitive()
+                .storesWebhooks("AuthParameters.OAuthParameters.AuthorizationEndpoint")
                 .rejects("KmsKeyIdentifier", "InvocationConnectivityParameters");
         service.write(UpdateConnectionRequest.class, ConnectionApi::update)
                 .on(CONNECTION)
                 .sensitive()
+                .storesWebhooks("AuthParameters.OAuthParameters.AuthorizationEndpoint")
                 .rejects("KmsKeyIdentifier", "InvocationConnectivityParameters");
         service.write(DeleteConnectionRequest.class, ConnectionApi::delete).on(CONNECTION);
         service.read(DescribeConnectionRequest.class, ConnectionApi::describe).on(CONNECTION);

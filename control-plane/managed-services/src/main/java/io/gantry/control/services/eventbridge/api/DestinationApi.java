@@ -46,11 +46,13 @@ final class DestinationApi {
                 .creates(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
                 .sensitive("InvocationEndpoint")
+                .storesWebhooks("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.write(UpdateApiDestinationRequest.class, DestinationApi::update)
                 .on(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
                 .sensitive("InvocationEndpoint")
+                .storesWebhooks("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete)
                 .on(DESTINATION);

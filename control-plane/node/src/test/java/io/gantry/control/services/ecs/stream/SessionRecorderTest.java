@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.gantry.common.stream.StreamControl;
 import io.gantry.common.time.Await;
@@ -51,7 +52,8 @@ final class SessionRecorderTest {
         var recorder = new SessionRecorder(node.context.calls(), node.time, directory);
         try (var site = new Site("n1", 2, Duration.ofSeconds(5), recorder)) {
             var assumed = new AssumedRole(role, "arn:aws:ecs:us-east-1:123456789012:task/demo/" + site.task, true);
-            var logging = new CommandSessions.Logging(destination, new Identity("task", "us-east-1", "", assumed));
+            var logging =
+                    new CommandSessions.Logging(destination, new Identity("task", "us-east-1", "", assumed), true);
             PluginClient client = site.plugin().connect(site.port, site.command(logging));
             End worker = site.dial(site.order());
             for (int i = 0; i < 20; i++) {
@@ -94,7 +96,7 @@ final class SessionRecorderTest {
 
     @Test
     void aSessionMustEndAtTheLimitOfItsLog() {
-        var transcript = new Transcript(directory, "", _ -> {});
+        var transcript = new Transcript(directory, "", true, _ -> {});
         var within = new CompletableFuture<String>();
         var beyond = new CompletableFuture<String>();
         transcript.append(new byte[32 << 20], within::complete);
@@ -102,5 +104,17 @@ final class SessionRecorderTest {
         transcript.close();
         assertThat(within.join()).isNull();
         assertThat(beyond.join()).contains("32 MiB");
+    }
+
+    @Test
+    void aLogThatIsNotRequiredEndsBeforeItsSession() {
+        var size = new CompletableFuture<Long>();
+        var transcript = new Transcript(directory, "", false, file -> size.complete(assertDoesNotThrow(file::size)));
+        var beyond = new CompletableFuture<String>();
+        transcript.append(new byte[(32 << 20) + 1], _ -> {});
+        transcript.append(new byte[1 << 20], beyond::complete);
+        transcript.close();
+        assertThat(beyond.join()).isNull();
+        assertThat(size.join()).isBetween(32L << 20, (32L << 20) + 100);
     }
 }

@@ -95,6 +95,7 @@ final class Site implements AutoCloseable {
                 cluster.log,
                 (told, order) -> orders.add(order),
                 new Streams.Settings(node, "http://" + HOST + ':' + port, most, dialLimit, Duration.ofSeconds(20)),
+                recorder,
                 audited::add);
         channels =
                 new DataChannels(vertx, streams, cluster.log, clock(), node, neighbours::get, NodeTls.off(), recorder);

@@ -29,8 +29,12 @@ public interface CommandSessions {
         }
     }
 
-    /** Where a session's output is written, and with whose rights. */
-    record Logging(ExecuteCommandLogConfiguration destination, Identity taskRole) {}
+    /**
+     * Where a session's output is written, and with whose rights.
+     *
+     * @param required whether the session ends when it cannot be recorded any further
+     */
+    record Logging(ExecuteCommandLogConfiguration destination, Identity writer, boolean required) {}
 
     /**
      * The path and token with which a client connects to its session.

@@ -1,11 +1,6 @@
 package io.gantry.control.services.ecs.api.task;
 
-import io.gantry.common.check.Check;
-import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Caller;
-import io.gantry.common.wire.Identity;
-import io.gantry.control.kernel.state.InstallationIdentity;
-import io.gantry.control.services.ecs.agent.payload.TaskRoles;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
@@ -17,14 +12,9 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ecs.model.ClusterConfiguration;
 import software.amazon.awssdk.services.ecs.model.EcsException;
-import software.amazon.awssdk.services.ecs.model.ExecuteCommandConfiguration;
-import software.amazon.awssdk.services.ecs.model.ExecuteCommandLogConfiguration;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandRequest;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandResponse;
 import software.amazon.awssdk.services.ecs.model.TargetNotConnectedException;
@@ -64,7 +54,7 @@ public final class ExecuteCommand {
                 request.command(),
                 words,
                 caller.identity(),
-                logging(state, task)));
+                SessionLogs.of(state, task, container.name())));
         return ExecuteCommandResponse.builder()
                 .clusterArn(names.cluster(cluster))
                 .taskArn(names.task(cluster, task.id()))
@@ -75,31 +65,6 @@ public final class ExecuteCommand {
                         .streamUrl(SocketAddress.of(caller, context.endpoints()) + ticket.path())
                         .tokenValue(ticket.token()))
                 .build();
-    }
-
-    private static CommandSessions.@Nullable Logging logging(ClusterState state, Task task) {
-        ExecuteCommandLogConfiguration destination = Optional.ofNullable(
-                        state.clusters().get(task.cluster()))
-                .map(cluster -> cluster.spec().configuration())
-                .map(ClusterConfiguration::executeCommandConfiguration)
-                .map(ExecuteCommandConfiguration::logConfiguration)
-                .orElse(null);
-        if (destination == null) {
-            return null;
-        }
-        if (Boolean.TRUE.equals(destination.cloudWatchEncryptionEnabled())
-                && !Objects.toString(destination.cloudWatchLogGroupName(), "").isEmpty()) {
-            throw ApiErrors.invalid("The cluster sets cloudWatchEncryptionEnabled, but log groups are not encrypted.");
-        }
-        InstallationIdentity realm = Check.present(state.realm(), "realm");
-        var definition = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
-        AssumedRole role = TaskRoles.assumedBy(realm, task, definition).stream()
-                .filter(AssumedRole::application)
-                .findFirst()
-                .orElseThrow(() ->
-                        ApiErrors.invalid("The cluster logs the sessions of ECS Exec, so the task needs a task role."));
-        return new CommandSessions.Logging(
-                destination, new Identity("ecs-tasks.amazonaws.com", realm.region(), "", role));
     }
 
     private static Task.Container container(Task task, @Nullable String name) {

@@ -1,0 +1,60 @@
+package io.gantry.control.http;
+
+import io.gantry.common.model.IpRange;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The addresses of an installation.
+ *
+ * @param nodePorts the unresolved hosts and ports on which nodes listen
+ * @param workers the addresses of the workers' machines
+ * @param balancers the addresses at which workers serve load balancers
+ */
+public record OwnAddresses(List<InetSocketAddress> nodePorts, Set<InetAddress> workers, Set<InetAddress> balancers) {
+    /** Only the machine of this process. */
+    public static final OwnAddresses NONE = new OwnAddresses(List.of(), Set.of(), Set.of());
+
+    /** On any other port, a balancer's address can reach a server of its machine. */
+    private static final Set<Integer> WEB_PORTS = Set.of(80, 443);
+
+    private static final String CONTAINER_BRIDGES = "docker\\d+|br-\\p{XDigit}{12}|(cni-)?podman\\d+";
+
+    /** Resolves the names of nodes, and reads this machine's interfaces. */
+    Destination destinationOf(InetAddress address, int port) throws IOException {
+        boolean local = address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        List<InetSocketAddress> nodes = nodePorts.stream()
+                .filter(node -> local || resolve(node.getHostString()).contains(address))
+                .toList();
+        if (nodes.stream().anyMatch(node -> node.getPort() == port)) {
+            return Destination.NODE_PORT;
+        }
+        if (balancers.contains(address)) {
+            return WEB_PORTS.contains(port) ? Destination.OTHER : Destination.MACHINE;
+        }
+        return local || !nodes.isEmpty() || workers.contains(address) || isContainer(address)
+                ? Destination.MACHINE
+                : Destination.OTHER;
+    }
+
+    private static boolean isContainer(InetAddress address) throws IOException {
+        return NetworkInterface.networkInterfaces()
+                .filter(link -> link.getName().matches(CONTAINER_BRIDGES))
+                .flatMap(link -> link.getInterfaceAddresses().stream())
+                .map(own -> IpRange.lenient(IpRange.format(own.getAddress()) + '/' + own.getNetworkPrefixLength()))
+                .anyMatch(subnet -> subnet != null && subnet.contains(IpRange.of(address)));
+    }
+
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException nodeIsDown) {
+            return List.of();
+        }
+    }
+}
