@@ -66,7 +66,7 @@ record InstallationAddresses(Supplier<List<Peer>> members, Supplier<State> state
     }
 
     /** The API, Raft and live-store ports of all members. */
-    private static List<InetSocketAddress> ports(List<Peer> members) {
+    static List<InetSocketAddress> ports(List<Peer> members) {
         return members.stream()
                 .flatMap(peer -> IntStream.rangeClosed(peer.basePort(), peer.livePort())
                         .mapToObj(port -> InetSocketAddress.createUnresolved(peer.host(), port)))

@@ -213,7 +213,7 @@ public final class Modules implements Schema.Source {
                 new CloudMapModule(node),
                 new CloudWatchModule(node),
                 new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),
-                new SchedulerModule(node, ecs.settings().hooks()),
+                new SchedulerModule(node, ecs.settings().hooks(), authorizer(node)),
                 backup,
                 new FisModule(node, authorizer(node)),
                 new AlarmModule(node),

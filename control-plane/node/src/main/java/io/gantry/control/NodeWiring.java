@@ -18,6 +18,7 @@ import io.gantry.control.config.JoinSettings;
 import io.gantry.control.config.PrometheusConfig;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.OutboundClient;
+import io.gantry.control.http.OwnAddresses;
 import io.gantry.control.kernel.budget.StateBudget;
 import io.gantry.control.kernel.log.NodeClock;
 import io.gantry.control.kernel.raft.RaftConfig;
@@ -211,7 +212,7 @@ final class NodeWiring {
                 Release.OWN);
     }
 
-    private static Endpoints endpoints(String publicUrl) {
+    private Endpoints endpoints(String publicUrl) {
         String base = publicUrl.endsWith("/") ? publicUrl : publicUrl + '/';
         return new Endpoints() {
             @Override
@@ -222,6 +223,12 @@ final class NodeWiring {
             @Override
             public String telemetry() {
                 return base + "tcs/";
+            }
+
+            @Override
+            public boolean mayHaveNode(String address) {
+                return new OwnAddresses(InstallationAddresses.ports(members()), Set.of(), Set.of())
+                        .mayHaveNode(address);
             }
         };
     }

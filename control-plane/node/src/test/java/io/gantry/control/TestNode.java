@@ -91,6 +91,9 @@ public final class TestNode {
     private final EngineSettings engines;
     private final AcmeSettings acme;
 
+    /** Whether the workers that register from now on are on the machine of the node. */
+    public volatile boolean workersBesideNode = true;
+
     /** Whether a request that has to wait first runs the node's due tasks, as its loops would. */
     public boolean settlesBeforeWaiting;
 
@@ -296,7 +299,12 @@ public final class TestNode {
         };
     }
 
-    private record FixedEndpoints() implements Endpoints {
+    private final class FixedEndpoints implements Endpoints {
+        @Override
+        public boolean mayHaveNode(String address) {
+            return workersBesideNode;
+        }
+
         @Override
         public String agents() {
             return "http://node/acs/";

@@ -141,6 +141,11 @@ public final class Authorizer {
         }
     }
 
+    /** Whether a caller has a permission, by this node's state. Does not block. */
+    public boolean allows(Caller caller, Permission permission) {
+        return isRoot(caller.identity()) || evaluate(replica.state(), caller, List.of(permission)) == null;
+    }
+
     /** As {@link #require}, but always after a read barrier, and also for an account's own keys. */
     public void requireIncludingRoot(Caller caller, Function<Scope, List<Permission>> needs) {
         Scope scope = scope(initializedState(), caller);

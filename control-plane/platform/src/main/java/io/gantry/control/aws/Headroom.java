@@ -28,6 +28,8 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         ADDRESSES,
         COPIES,
         COUNT,
+        /** A permission that something needs and lacks. */
+        DENIED,
         /** A setting that the operator can remove. */
         OBSOLETE,
         /** Data that a restored or recovered state lacks. */
@@ -93,6 +95,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
             case COPIES -> "has " + remaining + (remaining == 1 ? " copy" : " copies");
             case COUNT -> "has room for " + remaining + " more";
             case UNKNOWN -> "has data that the restored control plane does not know";
+            case DENIED -> "lacks a permission";
             case OBSOLETE -> "is no longer needed";
             case SECONDS ->
                 remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";

@@ -27,7 +27,7 @@ public record OwnAddresses(List<InetSocketAddress> nodePorts, Set<InetAddress> w
 
     /** Resolves the names of nodes, and reads this machine's interfaces. */
     Destination destinationOf(InetAddress address, int port) throws IOException {
-        boolean local = address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        boolean local = isLocal(address);
         List<InetSocketAddress> nodes = nodePorts.stream()
                 .filter(node -> local || resolve(node.getHostString()).contains(address))
                 .toList();
@@ -40,6 +40,23 @@ public record OwnAddresses(List<InetSocketAddress> nodePorts, Set<InetAddress> w
         return local || !nodes.isEmpty() || workers.contains(address) || isContainer(address)
                 ? Destination.MACHINE
                 : Destination.OTHER;
+    }
+
+    /** False only for an IP address that is neither of this machine, nor of a container on it, nor of a node. */
+    public boolean mayHaveNode(String address) {
+        try {
+            InetAddress literal = InetAddress.ofLiteral(address);
+            return isLocal(literal)
+                    || isContainer(literal)
+                    || nodePorts.stream()
+                            .anyMatch(node -> resolve(node.getHostString()).contains(literal));
+        } catch (IOException | IllegalArgumentException unknown) {
+            return true;
+        }
+    }
+
+    private static boolean isLocal(InetAddress address) throws IOException {
+        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
     private static boolean isContainer(InetAddress address) throws IOException {

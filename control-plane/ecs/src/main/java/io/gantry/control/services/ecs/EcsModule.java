@@ -25,6 +25,8 @@ import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.api.common.HostRights;
+import io.gantry.control.services.ecs.auth.HostAccessWarnings;
 import io.gantry.control.services.ecs.controller.BalancerLoop;
 import io.gantry.control.services.ecs.controller.EcsControllers;
 import io.gantry.control.services.ecs.controller.FailureDetector;
@@ -62,6 +64,7 @@ public final class EcsModule implements ServiceModule {
     }
 
     private final NodeContext node;
+    private final HostAccessWarnings hostAccess;
     private final Settings settings;
     private final Sessions sessions;
     private final CommandChannels channels;
@@ -77,6 +80,7 @@ public final class EcsModule implements ServiceModule {
     public EcsModule(NodeContext node, Settings settings, Authorizer authorizer, List<AcmeDomain> domains) {
         this.node = node;
         this.settings = settings;
+        hostAccess = new HostAccessWarnings(authorizer);
         Replica replica = node.replica();
         CommandLog commands = node.commands();
         Clock clock = node.clock();
@@ -105,7 +109,8 @@ public final class EcsModule implements ServiceModule {
                 LogAccess.DEFAULT_TIMEOUT,
                 node.live(),
                 clock,
-                node.waiting());
+                node.waiting(),
+                caller -> new HostRights(permission -> authorizer.allows(caller, permission)));
         Timers leader = loops.leader();
         scaling = ManagedScalingStep.loop(node);
         balancers = new BalancerLoop(replica, commands, clock, leader, domains, taskCommands);
@@ -159,6 +164,11 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> headroom(State root) {
+        return Stream.concat(
+                publicRanges(root), ClusterState.of(root).everywhere().flatMap(hostAccess::ofServices));
+    }
+
+    private static Stream<Headroom> publicRanges(State root) {
         return ClusterState.of(root)
                 .everywhere()
                 .flatMap(region -> region.workers().values())

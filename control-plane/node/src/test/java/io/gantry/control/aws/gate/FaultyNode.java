@@ -17,6 +17,7 @@ import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.SingleReports;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.time.Duration;
@@ -64,7 +65,8 @@ final class FaultyNode implements AutoCloseable {
                 LogAccess.DEFAULT_TIMEOUT,
                 new LocalLiveStore(),
                 clock,
-                Waiting.BLOCKING);
+                Waiting.BLOCKING,
+                _ -> HostRights.ALL);
         var declared = new EcsApi(context);
         this.api = declared.api();
         this.http = new HttpServer(

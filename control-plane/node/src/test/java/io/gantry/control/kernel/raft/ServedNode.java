@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.SingleReports;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -49,7 +50,8 @@ final class ServedNode implements AutoCloseable {
                 LogAccess.DEFAULT_TIMEOUT,
                 new LocalLiveStore(),
                 clock,
-                Waiting.BLOCKING);
+                Waiting.BLOCKING,
+                _ -> HostRights.ALL);
         this.http = new HttpServer(
                 vertx,
                 "127.0.0.1",

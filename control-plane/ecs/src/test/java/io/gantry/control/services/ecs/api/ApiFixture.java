@@ -23,6 +23,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.live.LocalLiveStore;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
@@ -106,7 +107,8 @@ public final class ApiFixture {
                 Duration.ofSeconds(5),
                 live,
                 time,
-                Waiting.BLOCKING);
+                Waiting.BLOCKING,
+                _ -> HostRights.ALL);
         this.api = new EcsApi(context);
         var sessions = new SessionApi(context, new FixedSessions(commands));
         var apis = new ArrayList<>(List.of(

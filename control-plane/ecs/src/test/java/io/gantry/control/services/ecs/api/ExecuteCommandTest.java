@@ -113,6 +113,36 @@ class ExecuteCommandTest {
     }
 
     @Test
+    void aSessionIsLoggedWithItsContainerUnlessTheClusterSaysNone() {
+        fixture.worker(
+                "demo",
+                GantryStreamMessage.CAPABILITY,
+                GantryStreamMessage.TTY_CAPABILITY,
+                "gantry.capability.awslogs",
+                "com.amazonaws.ecs.capability.logging-driver.awslogs");
+        ecs.registerTaskDefinition(r -> r.family("logged")
+                .containerDefinitions(c -> c.name("main")
+                        .image("busybox")
+                        .memory(64)
+                        .logConfiguration(l -> l.logDriver("awslogs")
+                                .options(Map.of("awslogs-group", "app", "awslogs-region", "us-east-1")))));
+        String task = ecs.runTask(
+                        r -> r.cluster("demo").taskDefinition("logged").enableExecuteCommand(true))
+                .tasks()
+                .getFirst()
+                .taskArn();
+        fixture.report(task, "RUNNING");
+        ecs.executeCommand(request(task, _ -> {}));
+        assertThat(fixture.commands.getLast().logging().destination().cloudWatchLogGroupName())
+                .isEqualTo("app");
+
+        ecs.updateCluster(
+                r -> r.cluster("demo").configuration(c -> c.executeCommandConfiguration(e -> e.logging("NONE"))));
+        ecs.executeCommand(request(task, _ -> {}));
+        assertThat(fixture.commands.getLast().logging()).isNull();
+    }
+
+    @Test
     void aSessionBeginsInTheOnlyContainer() {
         String task = run(true);
         assertThat(agent(task).lastStatus()).isEqualTo("PENDING");

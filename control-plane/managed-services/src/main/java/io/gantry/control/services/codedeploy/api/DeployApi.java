@@ -72,7 +72,7 @@ public record DeployApi(NodeContext node, ApiContext ecs, HookTargets hooks) {
     private SdkPojo create(RequestContext context, CreateDeploymentRequest request) {
         return isImplicit(context, request.applicationName())
                 ? implicit(context).create(request)
-                : new DeploymentStarts(hooks).create(context, request);
+                : new DeploymentStarts(hooks, ecs.hostRights()).create(context, request);
     }
 
     private SdkPojo deployment(RequestContext context, GetDeploymentRequest request) {

@@ -3,11 +3,13 @@ package io.gantry.control.services.codedeploy.api;
 import static io.gantry.control.services.codedeploy.api.DeployRequests.require;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.codedeploy.controller.HookInvoker;
 import io.gantry.control.services.codedeploy.core.DeployCommands;
@@ -16,6 +18,7 @@ import io.gantry.control.services.codedeploy.core.DeployState.GroupRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow.Side;
 import io.gantry.control.services.codedeploy.core.TrafficRoutes;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.service.TaskSets;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -24,10 +27,12 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.CreateTaskSet;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import io.gantry.control.services.iam.auth.ServiceRoles;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.codedeploy.model.ComputePlatform;
@@ -44,7 +49,7 @@ import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.lambda.model.GetFunctionConfigurationRequest;
 
 /** Serves CreateDeployment: validates the AppSpec against the service, and plans the deployment. */
-record DeploymentStarts(HookTargets hooks) {
+record DeploymentStarts(HookTargets hooks, Function<Caller, HostRights> hostRights) {
     private static final String ID_CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
     private static final int MAX_DESCRIPTION_LENGTH = 512;
 
@@ -61,11 +66,18 @@ record DeploymentStarts(HookTargets hooks) {
             reply = context.commit(new RecordLauncher(
                     plan.service(),
                     LaunchingPrincipals.encode(context.caller().identity()),
-                    new DeployCommands.Start(group.id(), info, plan)));
+                    withHostAccess(context, plan, new DeployCommands.Start(group.id(), info, plan))));
         }
         return CreateDeploymentResponse.builder()
                 .deploymentId(((ResourceCommands.Stored) reply).resource().id())
                 .build();
+    }
+
+    private Command withHostAccess(RequestContext context, DeploymentRow.Plan plan, Command start) {
+        TaskDefinitionKey definition = Check.present(plan.install(), plan).taskDefinition();
+        return hostRights
+                .apply(context.caller())
+                .deploying(ClusterState.of(context.state()), plan.service(), definition, start);
     }
 
     private static String newId(RequestContext context) {

@@ -117,4 +117,25 @@ final class SessionRecorderTest {
         assertThat(beyond.join()).isNull();
         assertThat(size.join()).isBetween(32L << 20, (32L << 20) + 100);
     }
+
+    @Test
+    void aCommandOfTheLauncherIsRecordedAsTheClusterSays() throws Exception {
+        node.settlesBeforeWaiting = true;
+        logs.createLogGroup(r -> r.logGroupName("exec"));
+        var recorder = new SessionRecorder(node.context.calls(), node.time, directory);
+        try (var site = new Site("n1", 2, Duration.ofSeconds(5), recorder)) {
+            site.logSessionsTo("exec");
+            CompletableFuture<End> asked = site.ask("/gantry/streams/exec?cluster=demo&command=env&task=" + site.task);
+            End worker = site.dial(site.order());
+            asked.join();
+            worker.write((char) 1 + "A=1");
+            worker.say(new StreamControl.Exit(0).encode());
+            worker.close();
+            Await.seconds(60)
+                    .until(
+                            "the log",
+                            () -> logs.filterLogEvents(r -> r.logGroupName("exec")).events().stream()
+                                    .anyMatch(event -> event.message().endsWith("env\nA=1")));
+        }
+    }
 }

@@ -17,6 +17,7 @@ import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.services.ecs.ClusterFixture;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
+import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.vertx.core.Vertx;
@@ -42,6 +43,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import software.amazon.awssdk.services.ecs.model.Cluster;
 
 /** A node with a running task, on a worker that the test plays. */
 final class Site implements AutoCloseable {
@@ -125,6 +127,15 @@ final class Site implements AutoCloseable {
                 return passedNanos.get();
             }
         };
+    }
+
+    void logSessionsTo(String group) {
+        cluster.log.apply(new ClusterCommand.UpdateCluster(
+                ClusterFixture.CLUSTER,
+                Cluster.builder()
+                        .configuration(c -> c.executeCommandConfiguration(
+                                e -> e.logging("OVERRIDE").logConfiguration(l -> l.cloudWatchLogGroupName(group))))
+                        .build()));
     }
 
     void pass(Duration time) {

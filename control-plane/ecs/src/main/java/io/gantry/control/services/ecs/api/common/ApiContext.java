@@ -11,6 +11,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,7 +33,8 @@ public record ApiContext(
         Duration deadline,
         LiveStore live,
         Clock clock,
-        Waiting waiting) {
+        Waiting waiting,
+        Function<Caller, HostRights> hostRights) {
 
     /** The context of the caller's account and region. */
     public ApiContext of(Caller caller) {
@@ -57,6 +59,6 @@ public record ApiContext(
     }
 
     private ApiContext on(CommandLog other, Replica copy, Observations reports) {
-        return new ApiContext(other, copy, ids, random, endpoints, reports, deadline, live, clock, waiting);
+        return new ApiContext(other, copy, ids, random, endpoints, reports, deadline, live, clock, waiting, hostRights);
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.common;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.LaunchingPrincipals;
@@ -11,6 +12,7 @@ import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,10 @@ public final class EcsRequest {
     private final ApiContext context;
     private final LogAccess log;
     private final @Nullable String launchedBy;
+    private final HostRights hostRights;
 
-    private EcsRequest(ApiContext context, LogAccess log, @Nullable String launchedBy) {
+    private EcsRequest(ApiContext context, LogAccess log, @Nullable String launchedBy, HostRights hostRights) {
+        this.hostRights = hostRights;
         this.launchedBy = launchedBy;
         this.context = context;
         this.log = log;
@@ -28,22 +32,31 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#reading}. */
     public static EcsRequest reading(ApiContext context, Caller caller) {
-        return new EcsRequest(context, LogAccess.reading(target(context), caller), null);
+        return new EcsRequest(context, LogAccess.reading(target(context), caller), null, HostRights.ALL);
     }
 
     /** See {@link LogAccess#writing}. */
     public static EcsRequest writing(ApiContext context, @Nullable Token call) {
-        return new EcsRequest(context, LogAccess.writing(target(context), call), null);
+        return new EcsRequest(context, LogAccess.writing(target(context), call), null, HostRights.ALL);
     }
 
     /** The same request, with its caller as the launching principal of the tasks and services that it starts. */
     public EcsRequest by(Caller caller) {
-        return new EcsRequest(context, log, LaunchingPrincipals.encode(caller.identity()));
+        return new EcsRequest(
+                context,
+                log,
+                LaunchingPrincipals.encode(caller.identity()),
+                context.hostRights().apply(caller));
     }
 
     /** The encoded caller; null for an account's own key. */
     public @Nullable String launchedBy() {
         return launchedBy;
+    }
+
+    /** Those of the caller. */
+    public HostRights hostRights() {
+        return hostRights;
     }
 
     private static LogAccess.Target target(ApiContext context) {
@@ -58,7 +71,7 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#part}. */
     public EcsRequest part(String name) {
-        return new EcsRequest(context, log.part(name), launchedBy);
+        return new EcsRequest(context, log.part(name), launchedBy, hostRights);
     }
 
     /** The token that identifies the request across retries, or null. */
@@ -90,6 +103,17 @@ public final class EcsRequest {
     /** See {@link LogAccess#commit}. */
     public Reply commit(Command command) {
         return submit(command, idempotent(command));
+    }
+
+    /** As {@link #commit}, for a command that deploys a definition that the caller has named. */
+    public Reply deploy(Command command, TaskDefinitionKey definition) {
+        ServiceKey service = Check.present(RecordLauncher.subjectOf(command), command);
+        return submit(command, hostRights.deploying(state(), service, definition, idempotent(command)));
+    }
+
+    /** As {@link #deploy}; throws the error of a rejection. */
+    public Reply acceptDeployment(Command command, @Nullable TaskDefinitionKey definition) {
+        return checked(definition == null ? commit(command) : deploy(command, definition));
     }
 
     /** As {@link #commit}, but the caller does not become the service's launching principal. */

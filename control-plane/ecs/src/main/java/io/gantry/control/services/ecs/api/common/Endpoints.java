@@ -15,4 +15,9 @@ public interface Endpoints {
     default String api() {
         return URI.create(agents()).resolve("..").toString();
     }
+
+    /** False only for an IP address that is known not to be one of a node's machine. May block. */
+    default boolean mayHaveNode(String address) {
+        return true;
+    }
 }

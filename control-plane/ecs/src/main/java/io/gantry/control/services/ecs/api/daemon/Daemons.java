@@ -63,13 +63,16 @@ public final class Daemons {
                 request.enableExecuteCommand(),
                 request.critical(),
                 request.deploymentConfiguration());
-        log.accept(new DaemonCommand.CreateDaemon(
-                key,
-                ManagedDaemonRules.spec(state, cluster, given),
-                Tags.checked(request.tags(), GantryTag.Place.DAEMON),
-                context.ids().deployment(),
-                Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), MAX_TOKEN_LENGTH),
-                JsonForm.fingerprint(request)));
+        DaemonCommand.DaemonSpec spec = ManagedDaemonRules.spec(state, cluster, given);
+        log.acceptDeployment(
+                new DaemonCommand.CreateDaemon(
+                        key,
+                        spec,
+                        Tags.checked(request.tags(), GantryTag.Place.DAEMON),
+                        context.ids().deployment(),
+                        Tokens.of("CreateDaemon", cluster.name(), request.clientToken(), MAX_TOKEN_LENGTH),
+                        JsonForm.fingerprint(request)),
+                spec.definition());
         ManagedDaemon daemon = row(key);
         EcsArns names = EcsArns.of(log.state());
         return CreateDaemonResponse.builder()
@@ -104,10 +107,9 @@ public final class Daemons {
                 request.enableExecuteCommand(),
                 request.critical(),
                 request.deploymentConfiguration());
-        log.accept(new DaemonCommand.UpdateDaemon(
-                key,
-                ManagedDaemonRules.spec(state, cluster, given),
-                context.ids().deployment()));
+        DaemonCommand.DaemonSpec spec = ManagedDaemonRules.spec(state, cluster, given);
+        log.acceptDeployment(
+                new DaemonCommand.UpdateDaemon(key, spec, context.ids().deployment()), spec.definition());
         ManagedDaemon daemon = row(key);
         EcsArns names = EcsArns.of(log.state());
         return UpdateDaemonResponse.builder()

@@ -10,6 +10,7 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.connect.HostPortCallers;
 import io.gantry.control.services.ecs.core.schedule.HostAccessNeeds;
 import io.gantry.control.services.ecs.core.schedule.NetworkGuarantees;
+import io.gantry.control.services.ecs.core.schedule.HostConfinement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,7 @@ public final class Capabilities {
     /** An image of this name stands for the host itself: the command runs as its process. */
     static final String HOST_IMAGE = ImageReference.HOST;
 
-    private static final String HOST_PROCESS_CAPABILITY = "gantry.capability.process-engine";
+    private static final String HOST_PROCESS_CAPABILITY = HostConfinement.PROCESS_ENGINE;
     private static final String LOCAL_ENVIRONMENT_FILES = "gantry.capability.env-files.local";
     private static final String AMAZON = "com.amazonaws.ecs.capability.";
     private static final String ECS = "ecs.capability.";

@@ -53,7 +53,7 @@ public final class Agents {
     }
 
     public RegisterContainerInstanceResponse register(AgentModel.RegisterContainerInstanceRequest request) {
-        return new ContainerInstances(context, log).register(request, caller.identity());
+        return new ContainerInstances(context, log).register(request, caller);
     }
 
     /** An agent that asks over TLS is given URLs with TLS. */

@@ -2,7 +2,8 @@ package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.core.WorkerKey;
@@ -20,13 +21,16 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.InventoryCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
+import io.gantry.control.services.ecs.core.schedule.HostConfinement;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
 import io.gantry.control.services.ecs.core.state.UnverifiedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -60,8 +64,8 @@ public final class ContainerInstances {
     }
 
     public RegisterContainerInstanceResponse register(
-            AgentModel.RegisterContainerInstanceRequest registering, Identity caller) {
-        String accessKeyId = caller.accessKey();
+            AgentModel.RegisterContainerInstanceRequest registering, Caller caller) {
+        String accessKeyId = caller.identity().accessKey();
         RegisterContainerInstanceRequest request = registering.modelled();
         ApiErrors.checkModel(request, ApiErrors::invalid);
         ClusterState state = log.fresh();
@@ -70,17 +74,17 @@ public final class ContainerInstances {
         Registration registration = Registration.of(request);
         WorkerId known = known(refs, cluster, request.containerInstanceArn());
         WorkerKey key = state.state().get(WorkerKey.TABLE, accessKeyId);
-        var attributes = new TreeMap<>(registration.attributes());
-        if (key != null) {
-            attributes.putIfAbsent(Worker.NAME_ATTRIBUTE, key.name());
+        if (known != null && key == null && !Authorizer.isRoot(caller.identity())) {
+            rejectIfKeyed(state, known);
         }
+        Map<String, String> attributes = attributes(registration, key, caller);
         if (TunnelKeyClaims.isHeldElsewhere(context.replica().state(), state.state(), attributes)) {
             throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
         // Any other caller needs a key that the operator has made for its id.
         boolean returns = known != null
                 && key == null
-                && Authorizer.isRoot(caller)
+                && Authorizer.isRoot(caller.identity())
                 && UnverifiedWorker.mayBeLost(context.replica().state(), known);
         if (known != null && returns) {
             log.accept(new InventoryCommand.ExpectWorker(known));
@@ -102,6 +106,29 @@ public final class ContainerInstances {
         return RegisterContainerInstanceResponse.builder()
                 .containerInstance(view(log.state(), id))
                 .build();
+    }
+
+    /** Its attributes decide who may have access to its host, so no other principal may replace them. */
+    private static void rejectIfKeyed(ClusterState state, WorkerId instance) {
+        if (state.state().get(WorkerKey.TABLE).values().anyMatch(key -> instance.equals(key.instance()))) {
+            throw new WireException(
+                    WireException.Kind.DENIED, "Only its own key can register this container instance again.");
+        }
+    }
+
+    private Map<String, String> attributes(Registration registration, @Nullable WorkerKey key, Caller caller) {
+        var attributes = new TreeMap<>(registration.attributes());
+        if (key != null) {
+            attributes.putIfAbsent(Worker.NAME_ATTRIBUTE, key.name());
+        }
+        // Behind a proxy, only the address that the worker states is that of its machine.
+        if (Stream.concat(Stream.of(caller.remote()), Stream.ofNullable(HostAddress.of(attributes)))
+                .anyMatch(context.endpoints()::mayHaveNode)) {
+            attributes.remove(HostConfinement.WITHOUT_NODE);
+        } else {
+            attributes.put(HostConfinement.WITHOUT_NODE, "");
+        }
+        return attributes;
     }
 
     /** A restore tells by an id's time whether it is newer than the backup, so that never precedes the log's. */

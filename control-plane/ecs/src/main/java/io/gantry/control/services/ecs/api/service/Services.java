@@ -25,6 +25,7 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
@@ -99,15 +100,17 @@ public final class Services {
             ServiceConnectRules.validate(spec, row.definition());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
-        log.accept(new ServiceCommand.CreateService(
-                key,
-                RebalancingRules.begin(more.apply(spec), request.availabilityZoneRebalancing()),
-                Objects.requireNonNullElse(request.desiredCount(), 0),
-                Tags.checked(request.tags(), GantryTag.Place.SERVICE),
-                row == null ? null : row.key(),
-                external ? 0 : context.ids().deployment(),
-                Tokens.of("CreateService", cluster.name(), request.clientToken(), 36),
-                JsonForm.fingerprint(request)));
+        log.acceptDeployment(
+                new ServiceCommand.CreateService(
+                        key,
+                        RebalancingRules.begin(more.apply(spec), request.availabilityZoneRebalancing()),
+                        Objects.requireNonNullElse(request.desiredCount(), 0),
+                        Tags.checked(request.tags(), GantryTag.Place.SERVICE),
+                        row == null ? null : row.key(),
+                        external ? 0 : context.ids().deployment(),
+                        Tokens.of("CreateService", cluster.name(), request.clientToken(), 36),
+                        JsonForm.fingerprint(request)),
+                row == null ? null : row.key());
         return CreateServiceResponse.builder().service(describe(key, true)).build();
     }
 
@@ -136,9 +139,12 @@ public final class Services {
         ClusterState state = log.fresh();
         for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             ServiceCommand.UpdateService update = ServiceUpdates.command(state, request, context.ids());
+            TaskDefinitionKey definition = update.taskDefinition();
             Reply reply = onlyScales(request) && !namesExecutionRole(state, update.service())
                     ? log.commitKeepingLaunchingPrincipal(update)
-                    : log.commit(update);
+                    : request.taskDefinition() == null || definition == null
+                            ? log.commit(update)
+                            : log.deploy(update, definition);
             if (!(reply instanceof Refused refused && refused.cause() == Cause.STALE)) {
                 ApiErrors.check(reply);
                 return UpdateServiceResponse.builder()

@@ -75,7 +75,7 @@ public final class TaskSets {
         ServiceCommand.CreateTaskSet create =
                 command(state, request, context.ids().deployment());
         rejectCodeDeploy(state, create.service());
-        Reply reply = log.accept(create);
+        Reply reply = log.acceptDeployment(create, create.taskDefinition());
         long number = reply instanceof EcsReply.TaskSetMade made ? made.number() : 0;
         return CreateTaskSetResponse.builder()
                 .taskSet(described(new Ref(create.service(), number), true))

@@ -76,7 +76,7 @@ final class RunTask {
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         this.capacity = RunTaskRules.capacity(request, found, definition);
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
-        this.launch = RunTaskRules.launch(state, request, cluster, definition, capacity)
+        this.launch = RunTaskRules.launch(state, request, cluster, definition, capacity, log.hostRights())
                 .by(log.launchedBy());
         this.job = JobRules.ask(request, definition, launch, JobRules.scalesOut(state, capacity));
         Token given = Tokens.of("RunTask", cluster, request.clientToken(), 64);

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityChoice;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.api.common.LaunchVolumeRules;
 import io.gantry.control.services.ecs.api.common.NetworkRules;
 import io.gantry.control.services.ecs.api.common.Placement;
@@ -93,7 +94,8 @@ final class RunTaskRules {
             RunTaskRequest request,
             String cluster,
             TaskDefinitionRow definition,
-            CapacityChoice choice) {
+            CapacityChoice choice,
+            HostRights rights) {
         TaskOverride overrides = Overrides.check(request.overrides(), definition.definition());
         if (choice.isFargate()) {
             FargateRules.checkSize(
@@ -111,7 +113,11 @@ final class RunTaskRules {
                 Boolean.TRUE.equals(request.enableExecuteCommand()),
                 tags(request, cluster, definition),
                 Constraints.isDistinct(constraints),
-                Footprints.overridden(definition.footprint(), definition.definition(), overrides)
+                rights.footprint(
+                                state,
+                                cluster,
+                                definition,
+                                Footprints.overridden(definition.footprint(), definition.definition(), overrides))
                         .in(NetworkRules.check(state, request.networkConfiguration(), definition.definition(), choice))
                         .with(LaunchVolumeRules.ofTask(state, request, cluster, definition)),
                 null,

@@ -63,8 +63,8 @@ final class StartTask {
         this.cluster = found.name();
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         CapacityChoice capacity = CapacityChoice.of(List.of());
-        this.launch =
-                RunTaskRules.launch(state, same, cluster, definition, capacity).by(log.launchedBy());
+        this.launch = RunTaskRules.launch(state, same, cluster, definition, capacity, log.hostRights())
+                .by(log.launchedBy());
         JobRules.rejectJobTags(launch.tags(), "StartTask");
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
         this.starter =

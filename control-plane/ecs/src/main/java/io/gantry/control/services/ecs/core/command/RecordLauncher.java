@@ -31,8 +31,7 @@ public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Co
     /** Answers with the reply of the command. */
     public static Reply apply(Tx tx, RecordLauncher wrapper) {
         Reply reply = tx.apply(wrapper.command());
-        boolean deployed = reply instanceof ResourceCommands.Stored && tx.has(Feature.CODE_DEPLOY_LAUNCHER);
-        if (deployed || reply instanceof Reply.Done || reply instanceof EcsReply.TaskSetMade) {
+        if (hasDeployed(tx, reply)) {
             if (wrapper.launchedBy() == null) {
                 tx.remove(ServiceLauncher.TABLE, wrapper.service());
             } else {
@@ -40,5 +39,11 @@ public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Co
             }
         }
         return reply;
+    }
+
+    static boolean hasDeployed(Tx tx, Reply reply) {
+        return (reply instanceof ResourceCommands.Stored && tx.has(Feature.CODE_DEPLOY_LAUNCHER))
+                || reply instanceof Reply.Done
+                || reply instanceof EcsReply.TaskSetMade;
     }
 }

@@ -6,6 +6,7 @@ import io.gantry.control.services.ecs.core.capacity.Platform;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
+import io.gantry.control.services.ecs.core.schedule.HostConfinement;
 import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
@@ -61,7 +62,7 @@ public final class Launches {
                         .get(new ServiceRevision.Key(
                                 service.key(), service.primary().number()));
         var spec = revision == null ? service.spec() : revision.spec();
-        return BridgeTasks.footprint(spec, definition)
+        return BridgeTasks.footprint(spec, HostConfinement.in(state, service.key(), definition))
                 .in(spec.networkConfiguration())
                 .with(TaskVolumes.of(service, spec, definition));
     }

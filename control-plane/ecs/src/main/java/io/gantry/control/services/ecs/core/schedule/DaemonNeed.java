@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public record DaemonNeed(Service service, TaskDefinitionRow definition, Constraints constraints) {
 
     /** What a daemon service and its definition ask of container instances. */
-    public static DaemonNeed of(Service service, TaskDefinitionRow definition) {
+    public static DaemonNeed of(ClusterState state, Service service, TaskDefinitionRow definition) {
         return new DaemonNeed(
                 service,
-                definition,
+                HostConfinement.in(state, service.key(), definition),
                 Constraints.of(
                         Constraints.all(definition.definition(), service.spec().placementConstraints())));
     }
@@ -40,7 +40,7 @@ public record DaemonNeed(Service service, TaskDefinitionRow definition, Constrai
     private static Stream<DaemonNeed> of(ClusterState state, Service service) {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
-        return definition == null ? Stream.of() : Stream.of(of(service, definition));
+        return definition == null ? Stream.of() : Stream.of(of(state, service, definition));
     }
 
     /**

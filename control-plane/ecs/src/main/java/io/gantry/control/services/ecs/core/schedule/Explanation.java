@@ -180,6 +180,13 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                 sentences.add(access.prohibition());
             }
         }
+        String lacking = ", and the principal that launched the task lacks " + HostConfinement.ACTION;
+        if (missing.remove(HostConfinement.DEDICATED)) {
+            sentences.add("shares its machine with a node or is in the Fargate pool" + lacking);
+        }
+        if (missing.remove(HostConfinement.ISOLATED)) {
+            sentences.add("runs tasks as host processes" + lacking);
+        }
         if (!missing.isEmpty()) {
             missing.replaceAll(
                     each -> each.equals(VpcNetwork.MODE_ATTRIBUTE) ? each + " (it does not support awsvpc)" : each);

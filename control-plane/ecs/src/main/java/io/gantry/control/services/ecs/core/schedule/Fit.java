@@ -61,6 +61,12 @@ public final class Fit {
 
     /** A name asks for the attribute; a name with a value refuses container instances that say another one. */
     static boolean meets(Worker worker, String attribute) {
+        if (attribute.equals(HostConfinement.DEDICATED)) {
+            return HostConfinement.isDedicated(worker);
+        }
+        if (attribute.equals(HostConfinement.ISOLATED)) {
+            return HostConfinement.isolates(worker);
+        }
         int equals = attribute.indexOf('=');
         if (equals < 0) {
             return worker.attributes().containsKey(attribute);

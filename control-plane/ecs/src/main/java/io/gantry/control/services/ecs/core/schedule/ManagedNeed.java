@@ -26,7 +26,7 @@ public record ManagedNeed(ManagedDaemon daemon, ManagedRevision revision, TaskDe
                 revision == null ? null : state.taskDefinitions().get(revision.definition());
         return !daemon.active() || revision == null || definition == null
                 ? null
-                : new ManagedNeed(daemon, revision, definition);
+                : new ManagedNeed(daemon, revision, HostConfinement.in(state, daemon.key(), definition));
     }
 
     /** Those of the daemons of a cluster for which other tasks have to wait. */

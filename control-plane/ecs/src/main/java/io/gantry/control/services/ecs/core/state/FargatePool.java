@@ -42,9 +42,13 @@ public final class FargatePool {
 
     /** Whether a worker or proxy runs the Fargate tasks of any cluster in its state. */
     public static boolean contains(View view, Worker worker) {
+        return view.has(Feature.FARGATE_POOL) && isOffered(worker);
+    }
+
+    /** Whether a worker's attributes put it into the pool. */
+    public static boolean isOffered(Worker worker) {
         String kind = worker.attributes().get(ATTRIBUTE);
-        return view.has(Feature.FARGATE_POOL)
-                && !worker.attributes().containsKey(Machine.GROUP_ATTRIBUTE)
+        return !worker.attributes().containsKey(Machine.GROUP_ATTRIBUTE)
                 && (CONTAINERS.equals(kind) || "processes".equals(kind));
     }
 

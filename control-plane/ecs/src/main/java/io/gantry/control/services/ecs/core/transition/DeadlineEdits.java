@@ -5,6 +5,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ecs.core.state.AlarmWatch;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.HostGrants;
 import io.gantry.control.services.ecs.core.state.ManagedDeployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
@@ -36,6 +37,7 @@ final class DeadlineEdits {
                 if (service != null && service.status() == Service.LifeStatus.INACTIVE) {
                     edit.serviceRows().remove(key);
                     edit.tx.remove(ServiceLauncher.TABLE, key);
+                    edit.tx.remove(HostGrants.TABLE, key);
                     edit.services().releases().forgetRevisions(key);
                 }
             }

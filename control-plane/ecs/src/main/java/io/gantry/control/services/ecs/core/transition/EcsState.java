@@ -12,6 +12,7 @@ import io.gantry.control.services.ecs.core.command.EcsCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.PutExpressIngress;
+import io.gantry.control.services.ecs.core.command.RecordHostAccess;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.command.ResumeStarts;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -20,6 +21,7 @@ import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.ExpressScaling;
+import io.gantry.control.services.ecs.core.state.HostGrants;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.WorkerFaults;
@@ -34,6 +36,8 @@ public final class EcsState {
         schema.tables(ServiceLauncher.TABLE)
                 .command("ecs.recordLauncher", FeatureLevel.V2, RecordLauncher.class, RecordLauncher::apply)
                 .command("ecs.putExpressIngress", FeatureLevel.V2, PutExpressIngress.class, ExpressIngressEdits::put);
+        schema.tables(HostGrants.TABLE)
+                .command("ecs.recordHostAccess", FeatureLevel.V5, RecordHostAccess.class, RecordHostAccess::apply);
         schema.command("ecs.confirmLease", FeatureLevel.V3, ConfirmLease.class, FencingEdits::confirm);
         schema.command("ecs.resumeStarts", FeatureLevel.V3, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);

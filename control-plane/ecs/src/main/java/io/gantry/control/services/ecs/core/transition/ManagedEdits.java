@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.DaemonInstanceState;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.HostGrants;
 import io.gantry.control.services.ecs.core.state.ManagedDaemon;
 import io.gantry.control.services.ecs.core.state.ManagedDaemons;
 import io.gantry.control.services.ecs.core.state.ManagedDefinition;
@@ -371,6 +372,7 @@ final class ManagedEdits {
         end(latest(daemon), Status.SUCCESSFUL, null);
         edit.managedDaemonRows().remove(key);
         edit.tx.remove(ServiceLauncher.TABLE, key);
+        edit.tx.remove(HostGrants.TABLE, key);
         edit.managedDefinitions().sweep();
     }
 
