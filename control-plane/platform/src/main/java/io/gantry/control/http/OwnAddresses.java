@@ -8,6 +8,7 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The addresses of an installation.
@@ -28,8 +29,9 @@ public record OwnAddresses(List<InetSocketAddress> nodePorts, Set<InetAddress> w
     /** Resolves the names of nodes, and reads this machine's interfaces. */
     Destination destinationOf(InetAddress address, int port) throws IOException {
         boolean local = isLocal(address);
+        Set<String> hosts = hostsWith(address);
         List<InetSocketAddress> nodes = nodePorts.stream()
-                .filter(node -> local || resolve(node.getHostString()).contains(address))
+                .filter(node -> local || hosts.contains(node.getHostString()))
                 .toList();
         if (nodes.stream().anyMatch(node -> node.getPort() == port)) {
             return Destination.NODE_PORT;
@@ -48,11 +50,18 @@ public record OwnAddresses(List<InetSocketAddress> nodePorts, Set<InetAddress> w
             InetAddress literal = InetAddress.ofLiteral(address);
             return isLocal(literal)
                     || isContainer(literal)
-                    || nodePorts.stream()
-                            .anyMatch(node -> resolve(node.getHostString()).contains(literal));
+                    || !hostsWith(literal).isEmpty();
         } catch (IOException | IllegalArgumentException unknown) {
             return true;
         }
+    }
+
+    private Set<String> hostsWith(InetAddress address) {
+        return nodePorts.stream()
+                .map(InetSocketAddress::getHostString)
+                .distinct()
+                .filter(host -> resolve(host).contains(address))
+                .collect(Collectors.toSet());
     }
 
     private static boolean isLocal(InetAddress address) throws IOException {

@@ -9,10 +9,8 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.api.common.Refs;
-import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.schedule.HostConfinement;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.HostGrants;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
@@ -73,14 +71,10 @@ public record HostAccessWarnings(Authorizer authorizer) {
 
     private Stream<Headroom> of(
             ClusterState state, Source source, String cluster, @Nullable TaskDefinitionRow row, String stopped) {
-        if (row == null) {
-            return Stream.empty();
-        }
-        Footprint confined = HostConfinement.confined(row.footprint(), row.definition());
-        if (state.workersOf(cluster)
-                .noneMatch(worker -> worker.status() != Worker.Status.INACTIVE
-                        && Fit.hasAttributes(worker, row.footprint())
-                        && !Fit.hasAttributes(worker, confined))) {
+        if (row == null
+                || state.workersOf(cluster)
+                        .noneMatch(worker ->
+                                worker.status() != Worker.Status.INACTIVE && HostConfinement.isReserved(worker, row))) {
             return Stream.empty();
         }
         Arn arn = Arn.parse(source.arn());

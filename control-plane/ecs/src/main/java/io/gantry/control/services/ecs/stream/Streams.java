@@ -16,6 +16,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.api.task.CommandSessions.Logging;
 import io.gantry.control.services.ecs.api.task.SessionLogs;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
@@ -76,7 +77,21 @@ public final class Streams implements AutoCloseable {
 
     private record Awaited(String account, WorkerId worker, CompletableFuture<Peer> socket) {}
 
-    private record Opened(Peer worker, @Nullable Transcript transcript) {}
+    private record Opened(Peer worker, @Nullable Transcript transcript) {
+        Opened {
+            if (transcript != null) {
+                // The command is recorded even if its client leaves at once.
+                transcript.append(new byte[0], _ -> {});
+            }
+        }
+
+        void abandon() {
+            worker.close(Splice.GOING_AWAY, "the client has left");
+            if (transcript != null) {
+                transcript.close();
+            }
+        }
+    }
 
     /**
      * The node's address and limits.
@@ -131,7 +146,7 @@ public final class Streams implements AutoCloseable {
                 request,
                 caller -> authorizeAndCall(StreamRequest.of(kind, parameters(request.params())), caller),
                 (opened, client) -> splice(opened.worker(), client, opened.transcript()),
-                opened -> opened.worker().close(Splice.GOING_AWAY, "the client has left"));
+                Opened::abandon);
     }
 
     private static Map<String, List<String>> parameters(MultiMap given) {
@@ -167,6 +182,7 @@ public final class Streams implements AutoCloseable {
     /** Returns where the command's output is recorded, if it is. */
     private @Nullable Logging admitCommand(ClusterState state, Target target, Caller caller) {
         Task task = target.task();
+        new HostRights(permission -> authorizer.allows(caller, permission)).requireToEnter(state, task);
         try {
             if (!task.executeCommand()) {
                 authorizer.requireOperator(caller, ENTER_TASK);

@@ -139,6 +139,11 @@ public final class ApiFixture {
 
     private record FixedEndpoints() implements Endpoints {
         @Override
+        public boolean mayHaveNode(String address) {
+            return false;
+        }
+
+        @Override
         public String agents() {
             return "http://node/acs/";
         }

@@ -3,9 +3,13 @@ package io.gantry.control.services.ecs.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.model.TaskId;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.Headroom;
+import io.gantry.control.services.ecs.api.common.HostRights;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.sts.Iam;
 import java.time.Duration;
@@ -77,7 +81,7 @@ final class HostAccessTest extends WorkerFixture {
 
     @Test
     void everyWayToStartIsDeniedIfNoWorkerIsDedicated() {
-        String worker = worker("w1", true, Map.of("gantry.without-node", ""));
+        String worker = worker("w1", true, Map.of("gantry.beside-node", "false"));
         worker("w2", false, POOL);
         String plain = define(_ -> {}, _ -> {});
         limited.createService(s -> s.serviceName("plain").taskDefinition(plain).desiredCount(1));
@@ -144,7 +148,8 @@ final class HostAccessTest extends WorkerFixture {
     void everyTaskOfTheProcessEngineHasHostAccess() {
         worker("w1", true, Map.of("gantry.capability.process-engine", ""));
         String plain = define(_ -> {}, _ -> {});
-        assertThat(limited.runTask(r -> r.taskDefinition(plain)).tasks()).isEmpty();
+        assertThatThrownBy(() -> limited.runTask(r -> r.taskDefinition(plain)))
+                .hasMessageContaining("gantry:AccessHost");
         assertThat(admin.runTask(r -> r.taskDefinition(plain)).tasks()).hasSize(1);
     }
 
@@ -152,9 +157,11 @@ final class HostAccessTest extends WorkerFixture {
     void anotherPrincipalCannotRegisterAWorkerAgainAsDedicated() {
         String worker = worker("w1", true, POOL);
         node.workersBesideNode = false;
-        assertThatThrownBy(() -> limited.registerContainerInstance(
-                        registration().containerInstanceArn(worker).build()))
-                .hasMessageContaining("its own key");
+        limited.registerContainerInstance(
+                registration().containerInstanceArn(worker).build());
+        String definition = mounting();
+        assertThatThrownBy(() -> limited.runTask(r -> r.taskDefinition(definition)))
+                .hasMessageContaining("gantry:AccessHost");
     }
 
     @Test
@@ -181,5 +188,25 @@ final class HostAccessTest extends WorkerFixture {
                 .allMatch(text -> text.contains("gantry:AccessHost"))
                 .anyMatch(text -> text.startsWith("the service default/web"))
                 .anyMatch(text -> text.contains("nightly"));
+    }
+
+    @Test
+    void aDaemonOfAnAdministratorCanBeNeitherEnteredNorMovedOffItsWorkers() {
+        worker("w1", true, Map.of(GantryStreamMessage.CAPABILITY, "", GantryStreamMessage.TTY_CAPABILITY, ""));
+        String definition = mounting();
+        admin.createService(s -> s.serviceName("each")
+                .taskDefinition(definition)
+                .schedulingStrategy("DAEMON")
+                .enableExecuteCommand(true));
+        String arn = tasksOf("each").getFirst().taskArn();
+        ClusterState state = ClusterState.of(node.log.state());
+        var task = state.tasks().get(TaskId.parse(arn.substring(arn.lastIndexOf('/') + 1)));
+        assertThatThrownBy(() -> new HostRights(_ -> false).requireToEnter(state, task))
+                .hasMessageContaining("access to its host");
+
+        worker("w2", false, Map.of());
+        String next = mounting();
+        assertThatThrownBy(() -> limited.updateService(s -> s.service("each").taskDefinition(next)))
+                .hasMessageContaining("gantry:AccessHost");
     }
 }

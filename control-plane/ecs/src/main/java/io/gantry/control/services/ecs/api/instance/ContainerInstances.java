@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.api.instance;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Caller;
-import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.core.WorkerKey;
@@ -23,6 +22,7 @@ import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
 import io.gantry.control.services.ecs.core.schedule.HostConfinement;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
@@ -74,10 +74,8 @@ public final class ContainerInstances {
         Registration registration = Registration.of(request);
         WorkerId known = known(refs, cluster, request.containerInstanceArn());
         WorkerKey key = state.state().get(WorkerKey.TABLE, accessKeyId);
-        if (known != null && key == null && !Authorizer.isRoot(caller.identity())) {
-            rejectIfKeyed(state, known);
-        }
-        Map<String, String> attributes = attributes(registration, key, caller);
+        Map<String, String> attributes =
+                attributes(registration, known == null ? null : state.workers().get(known), key, caller);
         if (TunnelKeyClaims.isHeldElsewhere(context.replica().state(), state.state(), attributes)) {
             throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
@@ -108,25 +106,28 @@ public final class ContainerInstances {
                 .build();
     }
 
-    /** Its attributes decide who may have access to its host, so no other principal may replace them. */
-    private static void rejectIfKeyed(ClusterState state, WorkerId instance) {
-        if (state.state().get(WorkerKey.TABLE).values().anyMatch(key -> instance.equals(key.instance()))) {
-            throw new WireException(
-                    WireException.Kind.DENIED, "Only its own key can register this container instance again.");
-        }
-    }
-
-    private Map<String, String> attributes(Registration registration, @Nullable WorkerKey key, Caller caller) {
+    /** Adds what the node knows to the attributes that the worker states. */
+    private Map<String, String> attributes(
+            Registration registration, @Nullable Worker known, @Nullable WorkerKey key, Caller caller) {
         var attributes = new TreeMap<>(registration.attributes());
         if (key != null) {
             attributes.putIfAbsent(Worker.NAME_ATTRIBUTE, key.name());
         }
-        // Behind a proxy, only the address that the worker states is that of its machine.
-        if (Stream.concat(Stream.of(caller.remote()), Stream.ofNullable(HostAddress.of(attributes)))
-                .anyMatch(context.endpoints()::mayHaveNode)) {
-            attributes.remove(HostConfinement.WITHOUT_NODE);
-        } else {
-            attributes.put(HostConfinement.WITHOUT_NODE, "");
+        boolean besideNode = Stream.concat(Stream.of(caller.remote()), Stream.ofNullable(HostAddress.of(attributes)))
+                .anyMatch(context.endpoints()::mayHaveNode);
+        // Any principal with the agent's actions can register an instance again, which must not open its host.
+        if (known != null
+                && key == null
+                && !Authorizer.isRoot(caller.identity())
+                && !HostConfinement.isDedicated(known)) {
+            besideNode = true;
+            if (known.attributes().containsKey(HostConfinement.PROCESS_ENGINE)) {
+                attributes.put(HostConfinement.PROCESS_ENGINE, "");
+            }
+        }
+        attributes.remove(HostConfinement.BESIDE_NODE);
+        if (besideNode || attributes.containsKey(FargatePool.ATTRIBUTE)) {
+            attributes.put(HostConfinement.BESIDE_NODE, Boolean.toString(besideNode));
         }
         return attributes;
     }

@@ -47,6 +47,7 @@ public final class ExecuteCommand {
         }
         Task.Container container = container(task, request.container());
         check(state, task, container);
+        context.hostRights().apply(caller).requireToEnter(state, task);
         Ticket ticket = sessions.begin(new Order(
                 cluster,
                 task.id(),

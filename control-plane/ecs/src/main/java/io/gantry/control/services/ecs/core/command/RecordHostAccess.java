@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  */
 public record RecordHostAccess(ServiceKey service, TaskDefinitionKey definition, boolean granted, Command command)
         implements Command {
-    /** More than a service runs at a time, or rolls back to. */
-    private static final int MAX_GRANTS = 16;
+    /** How many definitions that are not in use keep their grant, for a rollback. */
+    private static final int MAX_UNUSED = 16;
 
     /** Answers with the reply of the command. */
     public static Reply apply(Tx tx, RecordHostAccess wrapper) {
@@ -34,10 +34,7 @@ public record RecordHostAccess(ServiceKey service, TaskDefinitionKey definition,
                 grants.remove(wrapper.definition());
                 grants.add(wrapper.definition());
             }
-            tx.put(
-                    HostGrants.TABLE,
-                    new HostGrants(
-                            wrapper.service(), grants.subList(Math.max(0, grants.size() - MAX_GRANTS), grants.size())));
+            tx.put(HostGrants.TABLE, new HostGrants(wrapper.service(), grants));
         }
         return reply;
     }
@@ -50,15 +47,19 @@ public record RecordHostAccess(ServiceKey service, TaskDefinitionKey definition,
                 : service.status() != Service.LifeStatus.ACTIVE) {
             return List.of();
         }
-        HostGrants row = state.state().get(HostGrants.TABLE, key);
-        if (row != null) {
-            return row.definitions();
-        }
         Stream<TaskDefinitionKey> deployed = service == null
                 ? Stream.empty()
                 : service.deployments().stream().map(Deployment::taskDefinition);
-        return Stream.concat(state.aliveOf(key).map(Task::taskDefinition), deployed)
+        List<TaskDefinitionKey> used = Stream.concat(state.aliveOf(key).map(Task::taskDefinition), deployed)
                 .distinct()
+                .toList();
+        HostGrants row = state.state().get(HostGrants.TABLE, key);
+        if (row == null) {
+            return used;
+        }
+        List<TaskDefinitionKey> all = row.definitions();
+        return all.stream()
+                .filter(each -> used.contains(each) || all.indexOf(each) >= all.size() - MAX_UNUSED)
                 .toList();
     }
 }

@@ -17,8 +17,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 public final class HostConfinement {
     public static final String ACTION = "gantry:AccessHost";
 
-    /** The attribute that a node gives a worker that registers from a machine without a node. */
-    public static final String WITHOUT_NODE = "gantry.without-node";
+    /** The attribute in which a node says at registration whether a worker's machine has a node. */
+    public static final String BESIDE_NODE = "gantry.beside-node";
 
     /** The capability of a worker that runs every task as a process. */
     public static final String PROCESS_ENGINE = "gantry.capability.process-engine";
@@ -53,9 +53,20 @@ public final class HostConfinement {
 
     /** Whether a worker has no node and is not in the Fargate pool, like a container instance on AWS. */
     public static boolean isDedicated(Worker worker) {
-        return worker.attributes().containsKey(WITHOUT_NODE)
-                && !FargatePool.isProxy(worker)
-                && !FargatePool.isOffered(worker);
+        // Amazon's agent has the attribute only if it is true. Gantry's worker lacks it until its upgrade.
+        String besideNode = worker.attributes()
+                .getOrDefault(BESIDE_NODE, Boolean.toString(worker.attributes().containsKey(FargatePool.ATTRIBUTE)));
+        return besideNode.equals("false") && !FargatePool.isProxy(worker) && !FargatePool.isOffered(worker);
+    }
+
+    /** Whether a worker can run a definition's tasks, but only for a principal with the action. */
+    public static boolean isReserved(Worker worker, TaskDefinitionRow row) {
+        return Fit.hasAttributes(worker, row.footprint()) && needsAction(worker, row.definition());
+    }
+
+    /** Whether a task of a definition can reach the data of others on a worker. */
+    public static boolean needsAction(Worker worker, TaskDefinition definition) {
+        return !(asksForHost(definition) ? isDedicated(worker) : isolates(worker));
     }
 
     static boolean isolates(Worker worker) {
