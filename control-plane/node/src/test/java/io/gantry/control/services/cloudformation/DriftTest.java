@@ -147,6 +147,26 @@ Resources:
     }
 
     @Test
+    void aFeatureThatIsSwitchedOffIsNoDrift() {
+        stacks.deploy("s", """
+Resources:
+  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+  A: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.0.0/24, AvailabilityZone: us-east-1a}}
+  B: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.1.0/24, AvailabilityZone: us-east-1b}}
+  Balancer: {Type: AWS::ElasticLoadBalancingV2::LoadBalancer, Properties: {Scheme: internal, Subnets: [!Ref A, !Ref B]}}
+  Listener:
+    Type: AWS::ElasticLoadBalancingV2::Listener
+    Properties:
+      LoadBalancerArn: !Ref Balancer
+      Port: 8000
+      Protocol: HTTP
+      MutualAuthentication: {Mode: "off"}
+      DefaultActions: [{Type: fixed-response, FixedResponseConfig: {StatusCode: 404}}]
+""").succeeded();
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
     void whatIsNotComparedIsNotInSync() {
         stacks.deploy("s", """
 Parameters: {Note: {Type: String, NoEcho: true}}

@@ -138,13 +138,13 @@ final class Differences {
         return value.isNull() || value.isMissingNode();
     }
 
-    /** A model omits what is empty, false or zero. */
+    /** A model omits what is empty, zero or switched off. */
     private boolean asksForNothing(JsonNode value) {
         if (account == null) {
             return isAbsent(value) || (value.isContainer() && value.isEmpty());
         }
         return value.isContainer()
                 ? value.valueStream().allMatch(this::asksForNothing)
-                : value.asString("").matches("(?i)|false|0");
+                : value.asString("").matches("(?i)|false|0|off|none");
     }
 }
