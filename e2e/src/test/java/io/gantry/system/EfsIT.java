@@ -130,6 +130,11 @@ final class EfsIT {
                 r -> r.fileSystemId(id)
                         .policy(
                                 "{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"elasticfilesystem:ClientMount\"}}"));
+        // Root is nobody now, who may not enter the directory.
+        assertSucceeds(start(shop, "0", "! /bin/busybox cat /data/log"));
+        efs.putFileSystemPolicy(r -> r.fileSystemId(id).policy("""
+                {"Statement": {"Effect": "Allow", "Principal": "*",
+                 "Action": ["elasticfilesystem:ClientMount", "elasticfilesystem:ClientRootAccess"]}}"""));
         assertSucceeds(start(shop, "0", "[ -s /data/log ] && ! /bin/busybox touch /data/new"));
         Await.PROCESSES.until("the unmount", () -> !mounts().contains(id));
 

@@ -323,6 +323,6 @@ public final class Modules implements Schema.Source {
     }
 
     private static Authorizer authorizer(NodeContext node) {
-        return new Authorizer(node.replica(), node.clock(), principals());
+        return new Authorizer(node, principals());
     }
 }

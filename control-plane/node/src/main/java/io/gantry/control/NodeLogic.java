@@ -90,7 +90,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
         var ecs = new EcsModule(
                 node,
                 choices.ecs(),
-                new Authorizer(node.replica(), node.clock(), Modules.principals()),
+                new Authorizer(node, Modules.principals()),
                 Optional.ofNullable(choices.acme()).map(AcmeSettings::domains).orElse(List.of()));
         ecs.telemetry().reports().onWorkerTime(logClock.node()::workerReports);
         List<ServiceModule> modules =

@@ -115,17 +115,18 @@ final class NodeWiring {
         storage = NodeStorage.open(config, peerCalls, closer);
         keys = closer.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
         context = new NodeContext(
-                config.node(),
-                commands,
-                raft,
-                live,
-                clock,
-                new IdSource(clock, random),
-                random,
-                new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
-                Waiting.BLOCKING,
-                storage.storage(),
-                keys.keyring());
+                        config.node(),
+                        commands,
+                        raft,
+                        live,
+                        clock,
+                        new IdSource(clock, random),
+                        random,
+                        new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
+                        Waiting.BLOCKING,
+                        storage.storage(),
+                        keys.keyring())
+                .withStrictRoles(config.iam() == ControlPlaneConfig.Iam.STRICT);
         bindPrometheus();
         context.calls().bind(new ServicePeers(peerCalls));
         closer.on(new LogMaintenance(context)).start();
@@ -184,7 +185,6 @@ final class NodeWiring {
                         endpoints(config.publicUrl()),
                         new HttpWebhooks(outbound, context.calls()),
                         new HookTargets(config.functions()),
-                        config.iam() == ControlPlaneConfig.Iam.STRICT,
                         ProgramProvider.of(config.machines(), joinCalls)),
                 address -> identityProviders.get(address, Duration.ofSeconds(5)),
                 security.tls(),

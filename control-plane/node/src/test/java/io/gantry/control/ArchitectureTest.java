@@ -60,7 +60,7 @@ class ArchitectureTest {
                     "org.jspecify.."));
 
     /** These parse JSON and address literals, without input or output. */
-    private static final String POLICY_PARSERS = ".*\\.policy\\.(PolicyParser|Condition).*";
+    private static final String POLICY_PARSERS = ".*\\.policy\\.(PolicyParser|PrincipalRewrite|Condition).*";
 
     /** The pure classes that read or write JSON documents, URLs or encoded text. */
     private static final String CODECS = ".*\\.core\\.("

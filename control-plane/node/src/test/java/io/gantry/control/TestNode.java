@@ -236,7 +236,6 @@ public final class TestNode {
                 new FixedEndpoints(),
                 (_, _) -> new CompletableFuture<>(),
                 new HookTargets(Map.of("notify", URI.create("https://hooks.test/notify"))),
-                false,
                 machines);
         logic = NodeLogic.start(
                 context,

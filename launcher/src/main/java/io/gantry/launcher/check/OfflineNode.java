@@ -79,7 +79,6 @@ final class OfflineNode implements AutoCloseable {
                 new NoEndpoints(),
                 (_, _) -> new CompletableFuture<>(),
                 new HookTargets(Map.of()),
-                false,
                 MachineProvider.NONE);
         var installation =
                 new InstallationIdentity(region, ACCOUNT, new InstallationIdentity.AccessKey("check", "check"));

@@ -154,7 +154,6 @@ public final class ControlNode {
                                 new Addresses(id()),
                                 world.hooks(),
                                 world.initialConditions().hooks(),
-                                false,
                                 world.provider()),
                         DocumentFetcher.OFFLINE,
                         NodeTls.off(),

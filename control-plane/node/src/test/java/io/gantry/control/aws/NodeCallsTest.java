@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.Identity;
+import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
+import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.iam.auth.ServiceRoles;
 import io.gantry.control.services.iam.core.IamState;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -44,7 +47,7 @@ class NodeCallsTest {
     }
 
     private Identity identity() {
-        return roles.of(node.log.state(), REGION, ROLE, "arn:aws:events:eu-west-1:123456789012:rule/a", null);
+        return roles.of(node.context, REGION, ROLE, "arn:aws:events:eu-west-1:123456789012:rule/a", null);
     }
 
     private static String trusting(String service) {
@@ -70,6 +73,35 @@ class NodeCallsTest {
 
         iam.attachRolePolicy(r -> r.roleName("r").policyArn("arn:aws:iam::aws:policy/AdministratorAccess"));
         assertThat(put(identity(), "a")).isEqualTo("version 1");
+    }
+
+    @Test
+    void aDeletedRoleFailsUntilItIsCreatedAgain() throws Exception {
+        iam.createRole(r -> r.roleName("r").assumeRolePolicyDocument(trusting("events.amazonaws.com")));
+        iam.deleteRole(r -> r.roleName("r"));
+        assertThatThrownBy(this::identity).hasMessageContaining("which was deleted");
+        assertThatThrownBy(() -> roles.of(node.restored().context, REGION, ROLE, "", null))
+                .hasMessageContaining("which was deleted");
+        assertThat(roles.of(node.context, new AccountRegion("eu-west-1", "222222222222"), ROLE, "", null)
+                        .role())
+                .as("the role of that name in another account never existed")
+                .isNull();
+
+        iam.createRole(r -> r.roleName("r").assumeRolePolicyDocument(trusting("events.amazonaws.com")));
+        assertThat(identity().role().roleArn()).isEqualTo(ROLE);
+    }
+
+    @Test
+    void aStrictNodeRejectsARoleThatNeverExistedButNotWorkWithoutARole() {
+        NodeContext strict = node.context.withStrictRoles(true);
+        assertThatThrownBy(() -> roles.of(strict, REGION, ROLE, "", null)).hasMessageContaining("which does not exist");
+        assertThat(put(roles.of(strict, REGION, null, "", null), "a")).isEqualTo("version 1");
+
+        var authorizer = new Authorizer(strict, Modules.principals());
+        assertThat(authorizer.denialOf(REGION, null, new Delegation("ecs.amazonaws.com", ROLE, "", List.of())))
+                .contains("which does not exist");
+        assertThat(authorizer.denialOf(REGION, null, new Delegation("ecs.amazonaws.com", null, "", List.of())))
+                .isNull();
     }
 
     @Test

@@ -19,6 +19,11 @@ public final class ResourceContract<C extends AwsClient> {
         void send(C client, Instance instance, T tags);
     }
 
+    /** Makes the call that replaces the policy of an instance. */
+    public interface PolicyCall<C> {
+        void send(C client, Instance instance, String policy);
+    }
+
     final String type;
     final IntFunction<Instance> create;
     String notFound;
@@ -28,6 +33,8 @@ public final class ResourceContract<C extends AwsClient> {
     int maxTags = 50;
     private final ServiceContract<C> contract;
     private Example tagExample;
+    private PolicyCall<C> putPolicy;
+    private String policyActions;
     private BiConsumer<C, Instance> delete;
     private Duration deletionTime = Duration.ZERO;
     private Duration waitingPeriod = Duration.ZERO;
@@ -126,6 +133,29 @@ public final class ResourceContract<C extends AwsClient> {
                 })
                 .ownedBy(this);
         return this;
+    }
+
+    /**
+     * States that an instance has a policy, which decides each example that needs a permission on its ARN or below it.
+     *
+     * @param keptByAccount a pattern for the actions that no policy takes from the account's own keys
+     */
+    public ResourceContract<C> policy(PolicyCall<C> put, String keptByAccount) {
+        putPolicy = put;
+        policyActions = keptByAccount;
+        return this;
+    }
+
+    boolean hasPolicy() {
+        return putPolicy != null;
+    }
+
+    void putPolicy(Instance instance, String policy) {
+        putPolicy.send(contract.client(), instance, policy);
+    }
+
+    boolean isKeptByAccount(String action) {
+        return action.matches(policyActions);
     }
 
     private Instance tagged() {

@@ -42,7 +42,7 @@ final class Sandbox {
     static final String OTHER_REGION = "eu-west-1";
     static final Sender OWNER = Sender.root(TestNode.ACCOUNT, TestNode.REGION);
     private static final TestPostgres QUEUES = new TestPostgres();
-    private static final String USER = "contract-user";
+    static final String USER = "contract-user";
     private static final String READER = "contract-reader";
 
     /** Who sends a call. A null header is removed from the request. */
@@ -169,6 +169,14 @@ final class Sandbox {
                         .build(),
                 Map.of());
         return user;
+    }
+
+    /** Deletes the user of {@link #userWith}, and creates one of the same name without a policy. */
+    Sender recreatedUser() {
+        iam().deleteUserPolicy(r -> r.userName(USER).policyName("only"));
+        iam().deleteAccessKey(r -> r.userName(USER).accessKeyId(user.key().accessKeyId()));
+        iam().deleteUser(r -> r.userName(USER));
+        return createUser(USER);
     }
 
     Answer send(Sender from, Call call) {

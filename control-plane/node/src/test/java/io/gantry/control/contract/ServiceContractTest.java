@@ -89,6 +89,12 @@ final class ServiceContractTest {
                 TaggingApiCheck.run(contract, resource);
             }
         }
+        for (ResourceContract<?> resource : contract.resources) {
+            if (resource.hasPolicy()) {
+                contract.findings.check(
+                        "policy.recreated", resource.type, () -> PolicyCheck.checkRecreatedUser(contract, resource));
+            }
+        }
         for (String name : operations) {
             contract.findings.check(
                     "coverage",
@@ -111,6 +117,7 @@ final class ServiceContractTest {
         AuditCheck.run(trial, answer, audit);
         IsolationCheck.run(trial);
         PermissionCheck.run(trial);
+        PolicyCheck.run(trial);
         if (trial.example.write) {
             RetryCheck.run(trial);
         } else {

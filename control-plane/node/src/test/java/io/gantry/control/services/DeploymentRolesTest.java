@@ -139,6 +139,16 @@ final class DeploymentRolesTest {
                                 h.hookTargetArn(function).roleArn(ROLE).lifecycleStagesWithStrings("POST_SCALE_UP"))));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {FUNCTION, "https://hooks.test/notify"})
+    void aHookFailsUnderADeletedRole(String hook) {
+        ecs.createService(service().build());
+        createRole("ecs", "AdministratorAccess");
+        iam.detachRolePolicy(r -> r.roleName("deploy").policyArn("arn:aws:iam::aws:policy/AdministratorAccess"));
+        iam.deleteRole(r -> r.roleName("deploy"));
+        assertThatThrownBy(() -> deployWithHook(ecs, hook)).hasMessageContaining(ROLE + ", which was deleted");
+    }
+
     @Test
     void aRoleWithoutItsPolicyGivesTheErrorThatTerraformRetries() {
         ecs.createService(service().build());

@@ -14,7 +14,6 @@ import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.auth.RequestKeys;
 import io.gantry.control.aws.policy.Decision;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -22,6 +21,7 @@ import io.gantry.control.kernel.state.State;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -37,24 +37,38 @@ public final class Authorizer {
     private final Replica replica;
     private final Clock clock;
     private final List<PrincipalSource> sources;
+    private final boolean strictRoles;
 
     /** The reason for a denial. */
     private record Denial(String message, boolean explicit) {}
 
+    public Authorizer(NodeContext node, List<PrincipalSource> sources) {
+        this(node.replica(), node.clock(), sources, node.strictRoles());
+    }
+
+    /** Delegated work goes on under a role that never existed. */
     public Authorizer(Replica replica, Clock clock, List<PrincipalSource> sources) {
+        this(replica, clock, sources, false);
+    }
+
+    private Authorizer(Replica replica, Clock clock, List<PrincipalSource> sources, boolean strictRoles) {
+        this.strictRoles = strictRoles;
         this.replica = replica;
         this.clock = clock;
         this.sources = sources;
     }
 
-    /** As {@link #require}, where the policy of a resource in the caller's account also decides. */
-    public void requireWithPolicy(
-            Caller caller, Function<Scope, List<Permission>> needs, Function<Scope, @Nullable PolicyDocument> policy) {
+    /** As {@link #require}, but the policies of resources also bind an account's own keys. */
+    public void requireWithPolicies(Caller caller, Function<Scope, List<Permission>> needs) {
         if (!isRoot(caller.identity())) {
-            enforce(root -> {
-                Scope scope = scope(root, caller);
-                return evaluate(root, caller, needs.apply(scope), policy.apply(scope));
-            });
+            require(caller, needs);
+        } else if (replica.state().realm() != null) {
+            enforce(root -> evaluate(
+                    root,
+                    caller,
+                    needs.apply(scope(root, caller)).stream()
+                            .filter(each -> each.policy() != null)
+                            .toList()));
         }
     }
 
@@ -64,7 +78,9 @@ public final class Authorizer {
      * @throws WireException unless the caller has all the permissions
      */
     public void require(Caller caller, Function<Scope, List<Permission>> needs) {
-        requireWithPolicy(caller, needs, _ -> null);
+        if (!isRoot(caller.identity())) {
+            enforce(root -> evaluate(root, caller, needs.apply(scope(root, caller))));
+        }
     }
 
     /**
@@ -192,14 +208,12 @@ public final class Authorizer {
     }
 
     private @Nullable Denial evaluateDelegated(State root, Caller caller, Delegation work) {
-        if (work.needed().isEmpty()) {
-            return null;
-        }
+
         AccountRegion region = Callers.namespace(root, caller.identity());
         Caller actor;
         try {
             actor = sources.stream()
-                    .flatMap(source -> Stream.ofNullable(source.assume(root, region, work)))
+                    .flatMap(source -> Stream.ofNullable(source.assume(root, region, work, strictRoles)))
                     .findFirst()
                     .map(Authorizer::internal)
                     .orElse(caller);
@@ -270,11 +284,9 @@ public final class Authorizer {
     }
 
     private @Nullable Denial evaluate(State root, Caller caller, List<Permission> needed) {
-        return evaluate(root, caller, needed, null);
-    }
-
-    private @Nullable Denial evaluate(
-            State root, Caller caller, List<Permission> needed, @Nullable PolicyDocument ofResource) {
+        if (needed.isEmpty()) {
+            return null;
+        }
         Principal principal = principal(root, caller.identity());
         for (Permission each : needed) {
             // Any ARN with a function's name reaches it, so a Deny of the local ARN applies.
@@ -292,13 +304,14 @@ public final class Authorizer {
                     .flatMap(each -> source.resolve(root, principal.account(), each).stream())
                     .toList();
         }
-        return evaluate(
-                caller, ofResource == null ? principal : principal.withResourcePolicy(ofResource, true), resolved);
+        return evaluate(caller, principal, resolved);
     }
 
     private @Nullable Denial evaluate(Caller caller, Principal principal, List<Permission> needed) {
         Map<String, List<String>> keys = RequestKeys.of(caller, clock.nowMillis());
         keys.putAll(principal.conditionKeys());
+        Predicate<String> isForeign =
+                account -> ForeignAccounts.isForeign(replica.state(), principal.account(), account);
         for (Permission permission : needed) {
             Arn resource = Arn.parse(permission.resource());
             // The ARN of a bucket has no account, so S3 tells it.
@@ -311,7 +324,8 @@ public final class Authorizer {
                                     resource != null && !resource.account().isEmpty()
                                             ? resource.account()
                                             : principal.account()));
-            Decision decision = PolicyEvaluator.evaluate(principal.policiesFor(permission), permission.with(keys));
+            Decision decision = PolicyEvaluator.evaluate(
+                    principal.policiesFor(permission), permission.with(keys).withForeignAccounts(isForeign));
             if (!decision.allowed()) {
                 return new Denial(
                         decision.denial(principal.arn(), permission),

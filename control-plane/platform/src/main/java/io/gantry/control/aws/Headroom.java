@@ -25,6 +25,8 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
     public enum Unit {
         BYTES,
         SECONDS,
+        /** A stored policy, or the role of a service, that does not do what its owner expects. */
+        ACCESS,
         ADDRESSES,
         COPIES,
         COUNT,
@@ -46,6 +48,11 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
 
     public Headroom {
         remaining = Math.max(0, remaining);
+    }
+
+    /** A warning about a policy or a role. The remedy also says what is wrong. */
+    public static Headroom ofAccess(String label, String subject, String name, String remedy) {
+        return new Headroom(new Kind(label, Unit.ACCESS, subject, remedy), name, null, 0, 1);
     }
 
     public static Headroom ofLimit(Kind kind, String name, long used, long limit) {
@@ -90,6 +97,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
                                 + ')');
         long days = Duration.ofSeconds(remaining).toDays();
         String state = switch (kind.unit()) {
+            case ACCESS -> "needs a change";
             case BYTES -> "has " + Sizes.format(remaining) + " left";
             case ADDRESSES -> "has " + remaining + (remaining == 1 ? " address left" : " addresses left");
             case COPIES -> "has " + remaining + (remaining == 1 ? " copy" : " copies");

@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
  * @param node the node's id
  * @param random safe for use by many threads
  * @param waiting how a request waits for the log
+ * @param strictRoles whether work fails under a role that never existed, as in AWS
  */
 public record NodeContext(
         String node,
@@ -41,7 +42,8 @@ public record NodeContext(
         Storage storage,
         Keyring keyring,
         NodeCalls calls,
-        NodeMetrics metrics) {
+        NodeMetrics metrics,
+        boolean strictRoles) {
     /** A node whose calls and metrics are bound later, or never. Its log patches long lists. */
     public NodeContext(
             String node,
@@ -68,7 +70,14 @@ public record NodeContext(
                 storage,
                 keyring,
                 new NodeCalls(),
-                new NodeMetrics());
+                new NodeMetrics(),
+                false);
+    }
+
+    public NodeContext withStrictRoles(boolean strict) {
+        return new NodeContext(
+                node, commands, replica, live, clock, ids, random, loops, waiting, storage, keyring, calls, metrics,
+                strict);
     }
 
     /** The id of a new blob. Apply compares its time with the log's, so that counts if it is ahead. */

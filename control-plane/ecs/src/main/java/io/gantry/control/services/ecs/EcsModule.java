@@ -26,6 +26,7 @@ import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.api.common.HostRights;
+import io.gantry.control.services.ecs.auth.DeletedServiceRoles;
 import io.gantry.control.services.ecs.auth.HostAccessWarnings;
 import io.gantry.control.services.ecs.controller.BalancerLoop;
 import io.gantry.control.services.ecs.controller.EcsControllers;
@@ -55,11 +56,10 @@ public final class EcsModule implements ServiceModule {
      * @param endpoints where agents connect
      * @param hooks where lifecycle hooks without an address of their own are called
      */
-    public record Settings(
-            Endpoints endpoints, Webhooks webhooks, HookTargets hooks, boolean strictRoles, MachineProvider machines) {
-        /** Tasks start even if their roles do not exist. */
+    public record Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks, MachineProvider machines) {
+        /** Without a provider of machines. */
         public Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {
-            this(endpoints, webhooks, hooks, false, MachineProvider.NONE);
+            this(endpoints, webhooks, hooks, MachineProvider.NONE);
         }
     }
 
@@ -92,7 +92,7 @@ public final class EcsModule implements ServiceModule {
                 clock,
                 loops.sessions(),
                 node.node(),
-                settings.strictRoles(),
+                node.strictRoles(),
                 node.keyring());
         sessions.start();
         channels = new CommandChannels(sessions, replica, commands, node.node());
@@ -165,7 +165,8 @@ public final class EcsModule implements ServiceModule {
     @Override
     public Stream<Headroom> headroom(State root) {
         return Stream.concat(
-                publicRanges(root), ClusterState.of(root).everywhere().flatMap(hostAccess::ofServices));
+                Stream.concat(publicRanges(root), DeletedServiceRoles.of(root)),
+                ClusterState.of(root).everywhere().flatMap(hostAccess::ofServices));
     }
 
     private static Stream<Headroom> publicRanges(State root) {

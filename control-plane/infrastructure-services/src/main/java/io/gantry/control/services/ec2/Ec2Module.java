@@ -7,6 +7,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.api.Ec2Operations;
+import io.gantry.control.services.ec2.api.EndpointPolicies;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +25,6 @@ public record Ec2Module(NodeContext node, InstanceSource instances) implements S
 
     @Override
     public Stream<Headroom> headroom(State root) {
-        return root.everywhere().flatMap(AddressHeadroom::ofSubnets);
+        return Stream.concat(root.everywhere().flatMap(AddressHeadroom::ofSubnets), EndpointPolicies.rejected(root));
     }
 }

@@ -67,6 +67,6 @@ public final class LogsModule implements ServiceModule {
 
     @Override
     public Stream<Headroom> headroom(State root) {
-        return LogHeadroom.of(root, node.storage().logQuotaBytes());
+        return Stream.concat(LogHeadroom.of(root, node.storage().logQuotaBytes()), ResourcePolicies.rejected(root));
     }
 }

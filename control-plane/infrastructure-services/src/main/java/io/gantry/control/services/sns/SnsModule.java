@@ -1,19 +1,26 @@
 package io.gantry.control.services.sns;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContexts;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.sns.api.Publisher;
 import io.gantry.control.services.sns.api.Subscriptions;
 import io.gantry.control.services.sns.api.Topics;
 import io.gantry.control.services.sns.controller.CertificateEndpoint;
 import io.gantry.control.services.sns.controller.DeliveryLoop;
 import io.gantry.control.services.sns.controller.SnsSettings;
+import io.gantry.control.services.sns.core.SnsState;
+import io.gantry.control.services.sns.core.TopicRow;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Serves Amazon SNS. */
 public record SnsModule(NodeContext node, SnsSettings settings) implements ServiceModule {
@@ -25,6 +32,15 @@ public record SnsModule(NodeContext node, SnsSettings settings) implements Servi
         new Subscriptions(settings).declare(service, new RequestContexts(node, false));
         new Publisher(settings).declare(service);
         return List.of(service);
+    }
+
+    @Override
+    public Stream<Headroom> headroom(State root) {
+        return ResourcePolicies.rejected(
+                root,
+                SnsState.TOPICS,
+                TopicRow::policy,
+                text -> PolicyDocument.validate(text, PolicyDocument.Kind.RESOURCE));
     }
 
     @Override

@@ -16,6 +16,10 @@ final class EcrContract extends ServiceContract<EcrClient> {
       "selection": {"tagStatus": "any", "countType": "imageCountMoreThan", "countNumber": 9}}]}""";
 
     private final ResourceContract<EcrClient> repository = resource("ecr:repository", this::createRepository)
+            .policy(
+                    (c, it, policy) -> c.setRepositoryPolicy(
+                            r -> r.repositoryName(it.name()).policyText(policy)),
+                    ".*RepositoryPolicy")
             .notFound("RepositoryNotFoundException")
             .quota("ecr.repositories", "LimitExceededException")
             .delete((c, it) ->

@@ -18,6 +18,10 @@ final class EfsContract extends ServiceContract<EfsClient> {
                     resource("elasticfilesystem:file-system", this::createFileSystem))
             .notFound("FileSystemNotFound")
             .quota("efs.fileSystems", "FileSystemLimitExceeded")
+            .policy(
+                    (c, it, policy) ->
+                            c.putFileSystemPolicy(r -> r.fileSystemId(it.name()).policy(policy)),
+                    ".*FileSystemPolicy")
             .delete((c, it) -> c.deleteFileSystem(r -> r.fileSystemId(it.name())));
     private final ResourceContract<EfsClient> accessPoint = tagged(
                     resource("elasticfilesystem:access-point", this::createAccessPoint))

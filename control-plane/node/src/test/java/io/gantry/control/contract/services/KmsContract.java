@@ -19,6 +19,7 @@ final class KmsContract extends ServiceContract<KmsClient> {
             .quota("kms.keys", "LimitExceededException")
             .delete(this::scheduleDeletion)
             .waitingPeriod(Duration.ofDays(7))
+            .policy((c, it, policy) -> c.putKeyPolicy(r -> r.keyId(it.name()).policy(policy)), "kms:PutKeyPolicy")
             .deletionTakes(Duration.ofSeconds(5))
             .tags(
                     (c, it, tags) -> c.tagResource(r -> r.keyId(it.arn()).tags(tags(tags, Tag::builder))),
@@ -42,7 +43,7 @@ final class KmsContract extends ServiceContract<KmsClient> {
             scheduleDeletion(client(), key.get(0));
             c.cancelKeyDeletion(r -> r.keyId(key.name()));
         });
-        write(c -> c.putKeyPolicy(r -> r.keyId(key.name()).policy(POLICY)));
+        write(c -> c.putKeyPolicy(r -> r.keyId(key.name()).policy(POLICY).bypassPolicyLockoutSafetyCheck(true)));
         read(c -> c.getKeyPolicy(r -> r.keyId(key.name())));
         read(c -> c.listKeyPolicies(r -> r.keyId(key.name())));
         exempt("paging.rows", "ListKeyPolicies", "a key has exactly one policy");

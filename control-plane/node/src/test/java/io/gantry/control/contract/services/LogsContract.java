@@ -171,7 +171,8 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
         subscriptions();
 
         BiConsumer<CloudWatchLogsClient, String> policy =
-                (c, name) -> c.putResourcePolicy(r -> r.policyName(name).policyDocument("{}"));
+                (c, name) -> c.putResourcePolicy(r -> r.policyName(name).policyDocument("""
+ {"Statement": {"Effect": "Allow", "Principal": {"Service": "events.amazonaws.com"}, "Action": "logs:PutLogEvents", "Resource": "*"}}"""));
         write(c -> policy.accept(c, "web"));
         write(after(policy, c -> c.deleteResourcePolicy(r -> r.policyName("web"))));
         read(after(policy, CloudWatchLogsClient::describeResourcePolicies));

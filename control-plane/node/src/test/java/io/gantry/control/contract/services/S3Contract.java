@@ -24,6 +24,10 @@ final class S3Contract extends ServiceContract<S3Client> {
     private static final String NEW_KEY = "new";
 
     private final ResourceContract<S3Client> bucket = resource("s3:bucket", this::createBucket)
+            .policy(
+                    (c, it, policy) ->
+                            c.putBucketPolicy(r -> r.bucket(it.name()).policy(policy)),
+                    ".*BucketPolicy")
             .notFound("NoSuchBucket")
             .quota("s3.buckets", "TooManyBuckets")
             .delete((c, it) -> c.deleteBucket(r -> r.bucket(it.name())))
@@ -194,7 +198,7 @@ final class S3Contract extends ServiceContract<S3Client> {
                 .action("s3:DeleteObject");
         configure("DeleteObjects?", Example::succeedsIfMissing);
         exempt(
-                "auth.(action|other-arn|read-only|unsigned)",
+                "auth.(action|other-arn|read-only|unsigned)|policy",
                 "DeleteObjects",
                 "S3 answers 200, and lists each denied key as an error.");
         read(c -> c.listObjects(r -> r.bucket(bucket.name()))).lists(object).action("s3:ListBucket");

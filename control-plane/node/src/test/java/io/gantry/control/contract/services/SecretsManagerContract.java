@@ -19,6 +19,10 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
     private final String value = secret("private-value");
     private final ResourceContract<SecretsManagerClient> secret = resource(
                     "secretsmanager:secret", n -> create("app/s" + n))
+            .policy(
+                    (c, it, policy) ->
+                            c.putResourcePolicy(r -> r.secretId(it.arn()).resourcePolicy(policy)),
+                    ".*ResourcePolicy")
             .notFound("ResourceNotFoundException")
             .quota("secretsmanager.secrets", "LimitExceededException")
             .delete((c, it) -> c.deleteSecret(r -> r.secretId(it.arn()).forceDeleteWithoutRecovery(true)))
@@ -47,7 +51,7 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
             scheduleDeletion(client());
             c.restoreSecret(r -> r.secretId(secret.name()));
         });
-        exempt("tags.condition", "RestoreSecret#2", "a secret cannot be tagged in its recovery window");
+        exempt("tags.condition|policy", "RestoreSecret#2", "a secret gets no tag or policy in its recovery window");
         write(this::putPolicy);
         write(this::rotate)
                 .needs("lambda:InvokeFunction", () -> "arn:aws:lambda:us-east-1:123456789012:function:secretsmanager");

@@ -15,6 +15,10 @@ final class SnsContract extends ServiceContract<SnsClient> {
                             "t" + n, client().createTopic(r -> r.name("t" + n)).topicArn()))
             .notFound("NotFound")
             .quota("sns.topics", "TopicLimitExceeded")
+            .policy(
+                    (c, it, policy) -> c.setTopicAttributes(
+                            r -> r.topicArn(it.arn()).attributeName("Policy").attributeValue(policy)),
+                    "sns:.etTopicAttributes")
             .delete((c, it) -> c.deleteTopic(r -> r.topicArn(it.arn())))
             .tags(
                     (c, it, tags) -> c.tagResource(r -> r.resourceArn(it.arn()).tags(tags(tags, Tag::builder))),

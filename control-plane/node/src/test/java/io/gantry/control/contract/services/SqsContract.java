@@ -17,6 +17,10 @@ final class SqsContract extends ServiceContract<SqsClient> {
             .notFound("AWS.SimpleQueueService.NonExistentQueue")
             .quota("sqs.queues", "OverLimit")
             .delete((c, it) -> c.deleteQueue(r -> r.queueUrl(it.name())))
+            .policy(
+                    (c, it, policy) -> c.setQueueAttributes(
+                            r -> r.queueUrl(it.name()).attributesWithStrings(Map.of("Policy", policy))),
+                    "sqs:(.etQueueAttributes|GetQueueUrl)")
             .tags(
                     (c, it, tags) -> c.tagQueue(r -> r.queueUrl(it.name()).tags(tags)),
                     (c, it, keys) -> c.untagQueue(r -> r.queueUrl(it.name()).tagKeys(keys)),

@@ -245,5 +245,18 @@ final class AccessLogDeliveryTest {
             }
         }
         assertThat(files).containsExactlyInAnyOrder("line 1\n", "line 2\n");
+
+        int delivered = s3.listObjectsV2(r -> r.bucket("logs")).keyCount();
+        s3.putBucketPolicy(r -> r.bucket("logs").policy("""
+                {"Statement": {"Effect": "Deny", "Action": "s3:PutObject", "Resource": "arn:aws:s3:::logs/*",
+                 "Principal": {"Service": "logdelivery.elasticloadbalancing.amazonaws.com"}}}"""));
+        logs.putLogEvents(r -> r.logGroupName(group)
+                .logStreamName(stream)
+                .logEvents(InputLogEvent.builder()
+                        .timestamp(node.time.nowMillis())
+                        .message("line 3")
+                        .build()));
+        node.time.advance(Duration.ofMinutes(11));
+        assertThat(s3.listObjectsV2(r -> r.bucket("logs")).keyCount()).isEqualTo(delivered);
     }
 }

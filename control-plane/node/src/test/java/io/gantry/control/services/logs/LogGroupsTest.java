@@ -73,7 +73,8 @@ class LogGroupsTest {
         logs.createLogGroup(r -> r.logGroupName("g"));
         logs.putMetricFilter(filter);
         logs.putMetricFilter(filter.copy(r -> r.filterPattern("FATAL")));
-        logs.putResourcePolicy(r -> r.policyName("events").policyDocument("{}"));
+        logs.putResourcePolicy(r -> r.policyName("events").policyDocument("""
+                {"Statement": {"Effect": "Allow", "Principal": {"Service": "events.amazonaws.com"}, "Action": "logs:*", "Resource": "*"}}"""));
 
         var restored = node.restored().client(CloudWatchLogsClient.builder());
         assertThat(restored.describeMetricFilters(r -> r.logGroupName("g")).metricFilters())

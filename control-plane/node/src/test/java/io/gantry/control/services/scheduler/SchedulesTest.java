@@ -2,7 +2,9 @@ package io.gantry.control.services.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.TestNode;
 import io.gantry.control.services.eventbridge.EventsFixture;
+import io.gantry.control.services.sts.Iam;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -44,6 +46,22 @@ final class SchedulesTest extends EventsFixture {
         return tasks().stream()
                 .map(task -> task.overrides().containerOverrides().getFirst().command())
                 .toList();
+    }
+
+    @Test
+    void aScheduleRunsNothingOnceItsRoleIsDeleted() {
+        var iam = Iam.of(node, TestNode.ACCOUNT);
+        String role = iam.role("gone", Iam.trust("Service", "scheduler.amazonaws.com"));
+        Target target = job.copy(t -> t.roleArn(role));
+        create(r -> r.target(target).startDate(inSeconds(2)));
+        iam.client().deleteRole(r -> r.roleName("gone"));
+        node.time.advance(Duration.ofSeconds(5));
+        assertThat(tasks()).isEmpty();
+
+        iam.role("gone", Iam.trust("Service", "scheduler.amazonaws.com"), Iam.allow("ecs:RunTask", "*"));
+        create(r -> r.name("again").target(target).startDate(inSeconds(2)));
+        node.time.advance(Duration.ofSeconds(5));
+        assertThat(tasks()).hasSize(1);
     }
 
     @Test

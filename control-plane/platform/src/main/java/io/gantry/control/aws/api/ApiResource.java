@@ -6,6 +6,7 @@ import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.policy.AttachedPolicy;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Managed;
@@ -47,8 +48,7 @@ public final class ApiResource<M> {
     private UnaryOperator<String> normalizer = name -> name;
     private Function<SdkPojo, List<String>> names = _ -> List.of();
     private BiFunction<Scope, Resource<M>, Map<String, List<String>>> conditions = (_, _) -> Map.of();
-    private Function<M, @Nullable PolicyDocument> policy = _ -> null;
-    private Function<M, @Nullable PolicyDocument> requiredPolicy = _ -> null;
+    private @Nullable BiFunction<String, M, @Nullable AttachedPolicy> policy;
     private @Nullable BiFunction<Scope, String, Map<String, String>> inheritedTags;
     private @Nullable TagRules tagRules;
     private @Nullable String arnKey;
@@ -212,15 +212,35 @@ public final class ApiResource<M> {
         return this;
     }
 
-    /** Its own policy, if it has one, also decides the operations on it. */
-    public ApiResource<M> policy(Function<M, @Nullable PolicyDocument> document) {
-        policy = document;
-        return this;
+    /**
+     * Its own policy, if it has one, also decides the operations on it, for the account's own keys too.
+     *
+     * @param recovery the actions on the policy, which those keys always keep
+     */
+    public ApiResource<M> policy(Function<M, @Nullable PolicyDocument> document, String... recovery) {
+        return policy(document, false, _ -> true, List.of(recovery));
     }
 
-    /** Its own policy must allow each action on it, directly or by naming the account. */
-    public ApiResource<M> requiredPolicy(Function<M, @Nullable PolicyDocument> document) {
-        requiredPolicy = document;
+    /**
+     * Its own policy must allow each action on it, directly or by naming the account.
+     *
+     * @param recovery the actions on the policy, which the account's own keys get when a principal in it is deleted
+     */
+    public ApiResource<M> requiredPolicy(Function<M, @Nullable PolicyDocument> document, String... recovery) {
+        return policy(document, true, PolicyDocument::namesUniqueId, List.of(recovery));
+    }
+
+    private ApiResource<M> policy(
+            Function<M, @Nullable PolicyDocument> document,
+            boolean required,
+            Predicate<PolicyDocument> recoverable,
+            List<String> recovery) {
+        policy = (action, model) -> {
+            PolicyDocument found = document.apply(model);
+            return found == null
+                    ? null
+                    : new AttachedPolicy(found, required, !(recovery.contains(action) && recoverable.test(found)));
+        };
         return this;
     }
 
@@ -306,14 +326,16 @@ public final class ApiResource<M> {
                 : scope.on(arn(scope, row))
                         .withResourceTags(tagsInPolicies ? row.tags() : Map.of())
                         .with(conditions.apply(scope, row))
-                        .withRequiredPolicy(requiredPolicy.apply(row.model()));
-        own = (arnKey == null ? own : own.with(arnKey, own.resource())).resolvedFrom(nameOrArn);
+                        .withPolicy(policy == null ? null : policy.apply(scope.action(), row.model()));
+        own = arnKey == null ? own : own.with(arnKey, own.resource());
+        if (findsArns && row != null) {
+            own = own.withAliases(alias -> isArn(alias) && row.equals(find(scope, alias)));
+        }
         return inheritedTags == null ? own : own.withResourceTags(inheritedTags.apply(scope, name));
     }
 
-    @Nullable PolicyDocument policyOf(Scope scope, String nameOrArn) {
-        Resource<M> row = find(scope, nameOrArn);
-        return row == null ? null : policy.apply(row.model());
+    boolean hasPolicy() {
+        return policy != null;
     }
 
     List<String> namesIn(SdkPojo request) {

@@ -12,7 +12,6 @@ import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.state.Token;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -344,9 +343,9 @@ public final class Operation<Q extends SdkPojo> {
         return permissions.of(scope.withAction(action), type.cast(request));
     }
 
-    /** The policy of the request's resource, if it has one. */
-    public @Nullable PolicyDocument resourcePolicyOf(Scope scope, SdkPojo request) {
-        return permissions.resourcePolicy(scope, type.cast(request));
+    /** Whether it is declared on a type of resource that can have a policy. */
+    boolean hasResourcePolicy() {
+        return permissions.hasResourcePolicy();
     }
 
     /** The rejected members that the operator can {@linkplain Waivers waive}. */

@@ -6,17 +6,21 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.auth.RequestKeys;
+import io.gantry.control.aws.policy.AttachedPolicy;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.aws.webhook.LoopbackUrls;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import software.amazon.awssdk.core.SdkPojo;
 
@@ -43,10 +47,12 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog, 
             return;
         }
         try {
-            authorizer.requireWithPolicy(
-                    caller,
-                    scope -> operation.permissionsOf(scope, request),
-                    scope -> operation.resourcePolicyOf(scope, request));
+            Function<Scope, List<Permission>> needs = scope -> operation.permissionsOf(scope, request);
+            if (operation.hasResourcePolicy()) {
+                authorizer.requireWithPolicies(caller, needs);
+            } else {
+                authorizer.require(caller, needs);
+            }
             operation.authorizeDelegations(authorizer, caller, request);
             if (operation.webhooksOf(request).stream().anyMatch(this::isReserved)) {
                 requireLoopback(caller);
@@ -90,9 +96,12 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog, 
         State root = authorizer.currentState();
         AccountRegion region = Callers.namespace(root, caller.identity());
         var scope = new Scope(root, root.in(region), region, "", principal.name());
-        PolicyDocument policy = operation.resourcePolicyOf(scope, request);
+
         for (Permission needed : operation.permissionsOf(scope, request)) {
-            if (policy == null || !principal.isAllowed(policy, needed)) {
+            AttachedPolicy policy = needed.policy();
+            Permission complete = RequestKeys.ofService(needed, region, authorizer.nowMillis())
+                    .withForeignAccounts(account -> ForeignAccounts.isForeign(root, region.account(), account));
+            if (policy == null || !principal.isAllowed(policy.document(), complete)) {
                 throw new WireException(
                         WireException.Kind.DENIED,
                         "%s does not exist, or its policy does not allow %s to perform %s."

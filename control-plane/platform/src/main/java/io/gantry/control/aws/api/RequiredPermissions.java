@@ -3,7 +3,6 @@ package io.gantry.control.aws.api;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.aws.policy.PolicyDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,10 +89,9 @@ final class RequiredPermissions<Q extends SdkPojo> {
         return keys;
     }
 
-    /** A policy decides only a request that names no other resource. */
-    @Nullable PolicyDocument resourcePolicy(Scope scope, Q request) {
-        List<String> names = named.size() == 1 ? named.getFirst().names().apply(scope, request) : List.of();
-        return names.size() == 1 ? named.getFirst().resource().policyOf(scope, names.getFirst()) : null;
+    boolean hasResourcePolicy() {
+        return (created != null && created.resource().hasPolicy())
+                || named.stream().anyMatch(each -> each.resource().hasPolicy());
     }
 
     void validateTags(Q request) {

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that a service does under a user's role. Without such a role, it has the rights of the principal who asked for
- * the work.
+ * Work that a service does under a user's role. If it names none, or one that never existed, it has the rights of the
+ * principal who asked for the work.
  *
  * @param service the service principal that the role must trust
  * @param sourceArn the resource that the service acts for

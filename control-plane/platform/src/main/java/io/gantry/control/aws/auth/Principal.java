@@ -2,6 +2,7 @@ package io.gantry.control.aws.auth;
 
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.KeyOwner;
+import io.gantry.control.aws.policy.AttachedPolicy;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.PolicySet;
@@ -118,13 +119,21 @@ public record Principal(
 
     /** The policies that decide a permission in the principal's account. */
     public PolicySet policiesFor(Permission permission) {
-        PolicyDocument required = permission.requiredPolicy();
-        return required == null ? policies : policiesWith(required, true, true);
+        AttachedPolicy attached = permission.policy();
+        return attached == null
+                        || (!attached.bindsAccount() && key("aws:principaltype").equals("Account"))
+                ? policies
+                : policiesWith(attached.document(), true, attached.required());
     }
 
     private PolicySet policiesWith(PolicyDocument policy, boolean sameAccount, boolean required) {
-        Set<String> names = Set.copyOf(List.of("AWS:" + arn, "AWS:" + entityArn()));
-        return policies.withResource(new PolicySet.ResourcePolicy(policy, names, account, sameAccount, required));
+        return policies.withResource(new PolicySet.ResourcePolicy(policy, names(), account, sameAccount, required));
+    }
+
+    /** How a {@code Principal} element can name this principal itself: by an ARN or a unique id. */
+    public Set<String> names() {
+        String id = userId();
+        return Set.copyOf(List.of("AWS:" + arn, "AWS:" + entityArn(), "AWS:" + id, "AWS:" + id.split(":", 2)[0]));
     }
 
     public Principal limitedBy(Principal other) {

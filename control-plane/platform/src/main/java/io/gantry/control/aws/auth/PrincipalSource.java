@@ -26,8 +26,11 @@ public interface PrincipalSource {
         return List.of(permission);
     }
 
-    /** A service's session of a role; null if there is no such role. Throws unless it trusts the service. */
-    default @Nullable Identity assume(State root, AccountRegion region, Delegation work) {
+    /**
+     * A service's session of a role; null if the work names none, or one that never existed. Throws if the role was
+     * deleted or does not trust the service, or with {@code strict} if it never existed.
+     */
+    default @Nullable Identity assume(State root, AccountRegion region, Delegation work, boolean strict) {
         return null;
     }
 }

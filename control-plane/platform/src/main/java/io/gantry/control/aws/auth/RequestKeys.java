@@ -1,6 +1,8 @@
 package io.gantry.control.aws.auth;
 
 import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.kernel.state.AccountRegion;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -15,11 +17,7 @@ public final class RequestKeys {
 
     /** The keys, in lower case, in a new map. */
     public static Map<String, List<String>> of(Caller caller, long nowMillis) {
-        long seconds = nowMillis / 1000;
-        Map<String, List<String>> keys = HashMap.newHashMap(20);
-        keys.put("aws:currenttime", List.of(Instant.ofEpochSecond(seconds).toString()));
-        keys.put("aws:epochtime", List.of(Long.toString(seconds)));
-        keys.put("aws:requestedregion", List.of(caller.identity().region()));
+        Map<String, List<String>> keys = of(caller.identity().region(), nowMillis);
         keys.put("aws:securetransport", caller.secure() || isLoopback(caller.remote()) ? TRUE : FALSE);
         keys.put("aws:viaawsservice", FALSE);
         keys.put("aws:principalisawsservice", FALSE);
@@ -38,6 +36,22 @@ public final class RequestKeys {
         if (referer != null) {
             keys.put("aws:referer", List.of(referer));
         }
+        return keys;
+    }
+
+    /** Adds the keys of a request that a service makes for a resource of an account and region. */
+    public static Permission ofService(Permission request, AccountRegion region, long nowMillis) {
+        Map<String, List<String>> keys = of(region.region(), nowMillis);
+        keys.put("aws:resourceaccount", List.of(region.account()));
+        return request.with(keys);
+    }
+
+    private static Map<String, List<String>> of(String region, long nowMillis) {
+        long seconds = nowMillis / 1000;
+        Map<String, List<String>> keys = HashMap.newHashMap(20);
+        keys.put("aws:currenttime", List.of(Instant.ofEpochSecond(seconds).toString()));
+        keys.put("aws:epochtime", List.of(Long.toString(seconds)));
+        keys.put("aws:requestedregion", List.of(region));
         return keys;
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One key under one operator of a statement's {@code Condition} element. */
@@ -33,6 +34,7 @@ final class Condition {
     private static final Operator NULL = new Operator(text(String::equalsIgnoreCase), false);
     private static final Map<String, Operator> OPERATORS = operators();
 
+    private final String name;
     private final Operator operator;
     private final Quantifier quantifier;
     private final boolean ifExists;
@@ -52,6 +54,7 @@ final class Condition {
         if (found == null || (quantifier == Quantifier.NONE && !base.equals(name))) {
             throw new MalformedPolicyException("Invalid condition operator: " + name);
         }
+        this.name = name;
         this.operator = found;
         this.key = key;
         this.values = values;
@@ -69,23 +72,57 @@ final class Condition {
                 && unknown.stream().anyMatch(rule -> rule.covers(request));
     }
 
-    boolean holds(Permission request) {
+    /** Throws if a value is not of the operator's type, and so would match no request. */
+    void validateValues() {
+        Permission none = Permission.of("", "");
+        for (Template value : values) {
+            String text = value.isConstant() ? value.text(none) : null;
+            if (text != null && !isOfType(text)) {
+                throw new MalformedPolicyException("%s is not a valid value for %s on %s.".formatted(text, name, key));
+            }
+        }
+    }
+
+    private boolean isOfType(String text) {
+        if (name.contains("IpAddress")) {
+            return IpRange.lenient(text) != null;
+        }
+        if (name.contains("Numeric")) {
+            return number(text) != null;
+        }
+        if (name.contains("Date")) {
+            return epochSeconds(text) != null;
+        }
+        return !(name.contains("Bool") || name.equals("Null")) || text.matches("(?i)true|false");
+    }
+
+    /** Whether it holds in a statement that {@code allows}, or else denies. */
+    boolean holds(Permission request, boolean allows) {
         List<String> actual = request.valuesOf(key);
         if (operator.equals(NULL)) {
-            return holdsFor(String.valueOf(actual.isEmpty()), request);
+            return holdsFor(String.valueOf(actual.isEmpty()), request, allows);
         }
         if (actual.isEmpty() && ifExists) {
             return true;
         }
         boolean all = quantifier == Quantifier.ALL || (quantifier == Quantifier.NONE && operator.negated());
         return all
-                ? actual.stream().allMatch(value -> holdsFor(value, request))
-                : actual.stream().anyMatch(value -> holdsFor(value, request));
+                ? actual.stream().allMatch(value -> holdsFor(value, request, allows))
+                : actual.stream().anyMatch(value -> holdsFor(value, request, allows));
     }
 
-    private boolean holdsFor(String actual, Permission request) {
+    private boolean holdsFor(String actual, Permission request, boolean allows) {
+        boolean restricts = allows == operator.negated();
         return operator.negated()
-                != values.stream().anyMatch(expected -> operator.comparison().test(actual, expected, request));
+                != values.stream().anyMatch(expected -> matches(actual, expected, request, restricts));
+    }
+
+    /** A global key names a caller, and a foreign caller's rights never pass to a local one. */
+    private boolean matches(String actual, Template expected, Permission request, boolean restricts) {
+        Predicate<String> equals = value -> operator.comparison().test(value, expected, request);
+        return equals.test(actual)
+                || ((restricts || !key.regionMatches(true, 0, "aws:", 0, 4))
+                        && request.foreignArns().match(expected, actual, request, restricts, equals));
     }
 
     private static Map<String, Operator> operators() {

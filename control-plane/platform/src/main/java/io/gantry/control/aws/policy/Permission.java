@@ -1,12 +1,12 @@
 package io.gantry.control.aws.policy;
 
-import io.gantry.common.model.Arn;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param action such as {@code ecs:RunTask}
  * @param resource an ARN, or {@code *} for an action that has no resource
  * @param context the values of condition keys; keys are stored in lower case
- * @param requiredPolicy a policy of the resource without whose Allow no other policy suffices
- * @param foreignArn the ARN of an account outside the installation by which the request named the resource
+ * @param policy that of the resource, if it has one
  */
 public record Permission(
         String action,
         String resource,
         Map<String, List<String>> context,
-        @Nullable PolicyDocument requiredPolicy,
-        @Nullable String foreignArn) {
+        @Nullable AttachedPolicy policy,
+        ForeignArns foreignArns) {
     public static final String ANY_RESOURCE = "*";
 
     public Permission {
@@ -34,29 +33,28 @@ public record Permission(
     }
 
     public Permission(String action, String resource, Map<String, List<String>> context) {
-        this(action, resource, context, null, null);
+        this(action, resource, context, null, ForeignArns.NONE);
     }
 
-    public Permission withRequiredPolicy(@Nullable PolicyDocument policy) {
-        return policy == null ? this : new Permission(action, resource, context, policy, foreignArn);
+    public Permission withPolicy(@Nullable AttachedPolicy attached) {
+        return new Permission(action, resource, context, attached, foreignArns);
     }
 
-    /** Notes the name or ARN that resolved to the resource, if that is an ARN of another account. */
-    public Permission resolvedFrom(String given) {
-        Arn own = Arn.parse(resource);
-        Arn named = Arn.parse(given);
-        return own == null
-                        || named == null
-                        || named.account().isEmpty()
-                        || named.account().equals(own.account())
-                ? this
-                : new Permission(action, resource, context, requiredPolicy, given);
+    /** Lets the ARNs of the accounts that pass this test mean the caller's resources. */
+    public Permission withForeignAccounts(Predicate<String> isForeign) {
+        return new Permission(
+                action, resource, context, policy, new ForeignArns(isForeign, foreignArns.resolvesToResource()));
+    }
+
+    /** Adds the test for a resource whose foreign ARNs can differ in more than the account, as in a secret's suffix. */
+    public Permission withAliases(Predicate<String> resolvesToResource) {
+        return new Permission(
+                action, resource, context, policy, new ForeignArns(foreignArns.isForeign(), resolvesToResource));
     }
 
     /** The same action and condition keys on a part of the resource, such as {@code /index/NAME}. */
     public Permission onPart(String suffix) {
-        return new Permission(
-                action, resource + suffix, context, null, foreignArn == null ? null : foreignArn + suffix);
+        return new Permission(action, resource + suffix, context);
     }
 
     public static Permission of(String action, String resource) {
@@ -72,7 +70,7 @@ public record Permission(
     public Permission with(Map<String, List<String>> keys) {
         var merged = new HashMap<>(context);
         keys.forEach((key, values) -> merged.put(lower(key), values));
-        return new Permission(action, resource, merged, requiredPolicy, foreignArn);
+        return new Permission(action, resource, merged, policy, foreignArns);
     }
 
     /** Adds the resource's tags as {@code aws:ResourceTag/KEY} and under the action's service. */

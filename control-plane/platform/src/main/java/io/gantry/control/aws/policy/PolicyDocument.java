@@ -19,11 +19,27 @@ public record PolicyDocument(String name, List<Statement> statements) {
     }
 
     /**
-     * Parses and validates a document.
+     * Parses a document.
      *
      * @throws MalformedPolicyException with the cause
      */
     public static PolicyDocument parse(String name, String json, Kind kind) {
         return new PolicyDocument(name, PolicyParser.parse(json, kind));
+    }
+
+    /** The same for a document that is being saved, in which each Deny must also be able to apply. */
+    public static PolicyDocument validate(String json, Kind kind) {
+        PolicyDocument document = parse("", json, kind);
+        document.statements().forEach(Statement::validateDeny);
+        return document;
+    }
+
+    /** Whether it names a principal by its unique id, as it does one that was deleted. */
+    public boolean namesUniqueId() {
+        return statements.stream()
+                .flatMap(statement -> statement.principals().stream())
+                .anyMatch(name -> PolicyParser.UNIQUE_ID
+                        .matcher(name.substring(name.indexOf(':') + 1))
+                        .matches());
     }
 }

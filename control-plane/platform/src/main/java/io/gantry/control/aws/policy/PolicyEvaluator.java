@@ -17,14 +17,17 @@ import java.util.Set;
 public final class PolicyEvaluator {
     private final Permission request;
     private final String action;
+    private final Set<String> callerNames;
 
-    private PolicyEvaluator(Permission request) {
+    private PolicyEvaluator(Permission request, Set<String> callerNames) {
+        this.callerNames = callerNames;
         this.request = request;
         this.action = request.action().toLowerCase(Locale.ROOT);
     }
 
     public static Decision evaluate(PolicySet policies, Permission request) {
-        return new PolicyEvaluator(request).evaluate(policies);
+        ResourcePolicy resource = policies.resource();
+        return new PolicyEvaluator(request, resource == null ? Set.of() : resource.callerNames()).evaluate(policies);
     }
 
     private Decision evaluate(PolicySet policies) {
@@ -70,7 +73,7 @@ public final class PolicyEvaluator {
         for (PolicyDocument policy : policies) {
             for (Statement statement : policy.statements()) {
                 boolean decides = !statement.allows() || !result.allowed();
-                if (decides && statement.appliesTo(names) && statement.covers(action, request)) {
+                if (decides && statement.appliesTo(names, callerNames, request) && statement.covers(action, request)) {
                     if (!statement.allows()) {
                         return new Decision(
                                 Effect.EXPLICIT_DENY,

@@ -25,6 +25,10 @@ final class PolicyParser {
     private static final String FIRST_VERSION = "2008-10-17";
     private static final Pattern ACTION = Pattern.compile("\\*|[a-z0-9-]+:[a-z0-9*?_-]+");
     private static final Pattern ACCOUNT = Pattern.compile("\\d{12}");
+
+    /** The id of a user, a role or a session, which replaces the ARN of a deleted one. */
+    static final Pattern UNIQUE_ID = Pattern.compile("A(ID|RO)A[A-Z0-9]{17}(:.+)?");
+
     private static final Set<String> STATEMENT_FIELDS = Set.of(
             "Sid",
             "Effect",
@@ -140,7 +144,10 @@ final class PolicyParser {
         }
         String full = aws && ACCOUNT.matcher(name).matches() ? "arn:aws:iam::" + name + ":root" : name;
         require(
-                !name.contains("*") && (!aws || full.startsWith("arn:")),
+                !name.contains("*")
+                        && (!aws
+                                || full.startsWith("arn:")
+                                || UNIQUE_ID.matcher(name).matches()),
                 "Invalid principal in policy: \"%s\":\"%s\"".formatted(type, name));
         return type + ':' + full;
     }

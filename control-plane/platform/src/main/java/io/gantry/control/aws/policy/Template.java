@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A text of a policy, with wildcards and policy variables. */
 final class Template {
     private static final int ARN_SEPARATORS = 5;
+    private static final int ACCOUNT_FIELD = 4;
 
     private sealed interface Part {}
 
@@ -20,12 +21,19 @@ final class Template {
     private record Variable(String key, @Nullable String fallback) implements Part {}
 
     private final List<Part> parts;
+    private final @Nullable String account;
 
     /** The pattern if it has no variables. */
     private final int @Nullable [] constant;
 
     private Template(List<Part> parts) {
         this.parts = parts;
+        String[] fields = parts.getFirst() instanceof Pattern(String text) && text.startsWith("arn:")
+                ? text.split(":", ARN_SEPARATORS + 1)
+                : new String[0];
+        this.account = fields.length > ARN_SEPARATORS && fields[ACCOUNT_FIELD].matches("\\d{12}")
+                ? fields[ACCOUNT_FIELD]
+                : null;
         boolean variable = parts.stream().anyMatch(Variable.class::isInstance);
         this.constant = variable ? null : expand(parts, Permission.of("", ""));
     }
@@ -89,6 +97,16 @@ final class Template {
 
     private int @Nullable [] expand(Permission request) {
         return constant != null ? constant : expand(parts, request);
+    }
+
+    /** The account's id, if this is an ARN that spells it out. */
+    @Nullable String account() {
+        return account;
+    }
+
+    /** Whether it has no variables. */
+    boolean isConstant() {
+        return constant != null;
     }
 
     /** The text with its variables replaced; null if the request lacks one. */

@@ -10,8 +10,10 @@ import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +146,25 @@ public final class ResourceType<M> {
         schema.tables(table)
                 .quota(table, rules.quota, rules.quotaCode, outsideQuota)
                 .model(name(), model, this);
+    }
+
+    /**
+     * Declares where a model holds a policy that names principals.
+     *
+     * @param read gives null if there is no policy
+     */
+    public void declarePolicy(
+            Schema.Builder schema, Function<M, @Nullable String> read, BiFunction<M, String, M> write) {
+        declarePolicies(schema, (model, edit) -> {
+            String text = read.apply(model);
+            String edited = text == null ? null : edit.apply(text);
+            return edited == null || edited.equals(text) ? model : write.apply(model, edited);
+        });
+    }
+
+    /** The same for several policies; {@code editAll} applies an edit to each. */
+    public void declarePolicies(Schema.Builder schema, BiFunction<M, UnaryOperator<String>, M> editAll) {
+        schema.policies(new ModelPolicies<>(this, editAll));
     }
 
     static ResourceType<?> named(String name) {

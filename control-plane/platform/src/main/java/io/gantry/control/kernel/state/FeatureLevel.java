@@ -134,7 +134,9 @@ public enum FeatureLevel {
         HIDDEN_VOLUMES(V4),
 
         /** A quota admits the rows that record a deletion. */
-        TOMBSTONES_ABOVE_QUOTA(V5);
+        TOMBSTONES_ABOVE_QUOTA(V5),
+        /** A deleted role is recorded, and policies follow a user or role that is deleted or moved. */
+        PRINCIPAL_TRACKING(V5);
 
         private final FeatureLevel since;
 

@@ -62,6 +62,7 @@ public final class Schema {
     private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators = new LinkedHashMap<>();
 
     private final List<BiPredicate<View, Token>> callRetainers = new ArrayList<>();
+    private final List<PolicyStore> policyStores = new ArrayList<>();
 
     private Schema() {}
 
@@ -141,6 +142,11 @@ public final class Schema {
     /** Whether the result of a call must outlast its usual retention. */
     public boolean retainsCall(View view, Token call) {
         return callRetainers.stream().anyMatch(retainer -> retainer.test(view, call));
+    }
+
+    /** Callers must not modify the list. */
+    public List<PolicyStore> policyStores() {
+        return policyStores;
     }
 
     List<Consumer<Tx>> commitHandlers() {
@@ -251,6 +257,12 @@ public final class Schema {
         /** Runs a handler last in every transaction, to keep regions consistent with each other. */
         public Builder onCommit(Consumer<Tx> handler) {
             schema.commitHandlers.add(handler);
+            return this;
+        }
+
+        /** Adds policies that can name users and roles. */
+        public Builder policies(PolicyStore store) {
+            schema.policyStores.add(store);
             return this;
         }
 

@@ -8,8 +8,6 @@ import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.LaunchingPrincipals;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
-import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -17,6 +15,8 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.iam.auth.IamPrincipals;
+import io.gantry.control.services.iam.auth.ServiceRoles;
+import io.gantry.control.services.iam.core.DeletedRole;
 import io.gantry.control.services.iam.core.IamPolicies;
 import io.gantry.control.services.iam.core.IamRole;
 import io.gantry.control.services.iam.core.IamState;
@@ -25,12 +25,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the rights of tasks' roles: their policies, or minimal rights if a role does not exist. */
+/** Finds the rights of tasks' roles: their policies, or minimal rights if a role never existed. */
 public final class TaskPrincipals implements PrincipalSource {
-    private static final Set<String> SERVICE = Set.of("Service:ecs-tasks.amazonaws.com");
+    private static final ServiceRoles SERVICE = new ServiceRoles("ecs-tasks.amazonaws.com");
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int ROLE_ID_LETTERS = 17;
 
@@ -63,19 +62,24 @@ public final class TaskPrincipals implements PrincipalSource {
         State iam = IamState.of(root, task.account());
         Resource<IamRole> role = IamState.findByArn(iam, IamState.ROLES, task.account(), assumed.roleArn());
         if (role == null) {
-            return ofMissingRole(root, assumed, task);
+            return DeletedRole.exists(root, task.account(), assumed.roleArn())
+                    ? Principal.of(assumed, derivedId(assumed.roleArn()), Principal.NO_RIGHTS)
+                    : ofMissingRole(root, assumed, task);
         }
-        PolicySet granted =
-                trustsTasks(role.model(), task) ? policies.of(iam, task.account(), role.model()) : Principal.NO_RIGHTS;
+        PolicySet granted = trustsTasks(root, role.model(), task)
+                ? policies.of(iam, task.account(), role.model())
+                : Principal.NO_RIGHTS;
         return Principal.of(assumed, role.model().uniqueId(), granted).withTags(role.tags());
     }
 
-    /** Whether a task can start with a role: it trusts tasks, or it does not exist and need not. */
+    /** Whether a task can start with a role: it trusts tasks, or it never existed and need not. */
     public boolean canAssume(State root, AssumedRole assumed, boolean mustExist) {
         Arn task = Check.present(Arn.parse(assumed.taskArn()), assumed);
         Resource<IamRole> role = IamState.findByArn(
                 IamState.of(root, task.account()), IamState.ROLES, task.account(), assumed.roleArn());
-        return role == null ? !mustExist : trustsTasks(role.model(), task);
+        return role == null
+                ? !mustExist && !DeletedRole.exists(root, task.account(), assumed.roleArn())
+                : trustsTasks(root, role.model(), task);
     }
 
     private @Nullable Principal ofMissingRole(State root, AssumedRole assumed, Arn taskArn) {
@@ -101,14 +105,8 @@ public final class TaskPrincipals implements PrincipalSource {
         return limit == null ? null : principal.limitedBy(limit);
     }
 
-    private boolean trustsTasks(IamRole role, Arn task) {
-        var trust = new PolicySet.ResourcePolicy(policies.trustPolicy(role), SERVICE, null, true, true);
-        var assume = new Permission(
-                "sts:AssumeRole",
-                role.arn(task.account()),
-                Map.of("aws:sourcearn", List.of(task.toString()), "aws:sourceaccount", List.of(task.account())));
-        return PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(trust), assume)
-                .allowed();
+    private static boolean trustsTasks(State root, IamRole role, Arn task) {
+        return SERVICE.isTrusted(root, new AccountRegion(task.region(), task.account()), role, task.toString());
     }
 
     /** The unique id of a role that does not exist. */

@@ -6,6 +6,7 @@ import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.Authorizer;
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyEvaluator;
@@ -18,6 +19,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.auth.ServiceRoles;
+import io.gantry.control.services.iam.core.DeletedRole;
 import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +37,7 @@ public final class VolumeRights {
     private final Authorizer authorizer;
     private final boolean strict;
 
-    /** With {@code strict}, a role that does not exist is an error. */
+    /** With {@code strict}, a role that never existed is an error. */
     public VolumeRights(Replica root, Clock clock, boolean strict) {
         this.root = root;
         this.strict = strict;
@@ -56,11 +58,14 @@ public final class VolumeRights {
         }
         try {
             String tasks = Arn.ecs(region.region(), region.account(), "task/*").toString();
-            Principal principal = PRINCIPALS.findPrincipal(root, ROLES.of(root, region, role, tasks, null));
+            Principal principal = PRINCIPALS.findPrincipal(root, ROLES.of(root, region, role, tasks, null, true));
             return principal != null
                     && PolicyEvaluator.evaluate(
                                     principal.policies(),
-                                    needed.with(principal.conditionKeys()).with("aws:RequestedRegion", region.region()))
+                                    needed.with(principal.conditionKeys())
+                                            .with("aws:RequestedRegion", region.region())
+                                            .withForeignAccounts(account ->
+                                                    ForeignAccounts.isForeign(root, region.account(), account)))
                             .allowed();
         } catch (AwsServiceException untrusted) {
             return false;
@@ -76,7 +81,7 @@ public final class VolumeRights {
         AccountRegion region = Check.present(state.realm(), "realm").home();
         String role = volume.configuration().roleArn();
         boolean exists = IamState.findRole(root.state(), region.account(), role) != null;
-        if (strict && !exists) {
+        if (!exists && (strict || DeletedRole.exists(root.state(), region.account(), role))) {
             return "ECS was unable to assume the infrastructure role '%s', which does not exist.".formatted(role);
         }
         String taskArn = Arn.ecs(region.region(), region.account(), "task/" + task.cluster() + '/' + task.id())
@@ -105,7 +110,8 @@ public final class VolumeRights {
                     region,
                     exists ? role : null,
                     taskArn,
-                    ExecutionRights.launchingPrincipalOf(state, task));
+                    ExecutionRights.launchingPrincipalOf(state, task),
+                    strict);
             needed.forEach(each -> authorizer.requireWithoutWaiting(actor, each));
             return null;
         } catch (AwsServiceException denied) {

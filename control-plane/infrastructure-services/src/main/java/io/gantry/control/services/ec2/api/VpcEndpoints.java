@@ -9,6 +9,8 @@ import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.time.Instant;
@@ -58,13 +60,8 @@ final class VpcEndpoints {
                         VpcEndpoints::create,
                         VpcEndpoints::createResponse)
                 .alsoNeeds(onIds("VpcId", "SubnetIds", "RouteTableIds", "SecurityGroupIds"))
-                .withoutEffect(
-                        "PolicyDocument",
-                        "PrivateDnsEnabled",
-                        "DnsOptions",
-                        "RouteTableIds",
-                        "SubnetIds",
-                        "SecurityGroupIds")
+                .restricts("PolicyDocument", EndpointPolicies.ACCEPTED)
+                .withoutEffect("PrivateDnsEnabled", "DnsOptions", "RouteTableIds", "SubnetIds", "SecurityGroupIds")
                 .restricts("IpAddressType", "ipv4")
                 .restricts("VpcEndpointType", "Gateway and Interface");
         ec2.writes(
@@ -73,11 +70,10 @@ final class VpcEndpoints {
                                 + SETTINGS,
                         VpcEndpoints::modifyVpcEndpoint)
                 .on(ENDPOINT)
+                .restricts("PolicyDocument", EndpointPolicies.ACCEPTED)
                 .withoutEffect(
-                        "PolicyDocument",
                         "PrivateDnsEnabled",
                         "DnsOptions",
-                        "ResetPolicy",
                         "AddRouteTableIds",
                         "RemoveRouteTableIds",
                         "AddSubnetIds",
@@ -188,6 +184,14 @@ final class VpcEndpoints {
                     Objects.toString(request.policyDocument(), "").length() <= MAX_POLICY_LENGTH,
                     "InvalidPolicyDocument",
                     "A policy can have at most " + MAX_POLICY_LENGTH + " characters.");
+            try {
+                if (request.policyDocument() != null
+                        && !request.policyDocument().isEmpty()) {
+                    EndpointPolicies.validate(request.policyDocument());
+                }
+            } catch (MalformedPolicyException rejected) {
+                throw AwsErrors.of("InvalidPolicyDocument", String.valueOf(rejected.getMessage()));
+            }
             endpoint.policyDocument(request.policyDocument());
         }
         DnsOptionsSpecification dns = request.dnsOptions();

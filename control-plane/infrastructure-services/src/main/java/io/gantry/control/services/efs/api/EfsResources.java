@@ -3,6 +3,7 @@ package io.gantry.control.services.efs.api;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Paging;
 import io.gantry.control.aws.api.ServiceApi;
@@ -23,6 +24,11 @@ public final class EfsResources {
     static final ApiResource<StoredFileSystem> FILE_SYSTEM = ApiResource.of(
                     EfsState.FILE_SYSTEMS, "elasticfilesystem:file-system", "file-system/")
             .namedBy("FileSystemId")
+            .policy(
+                    row -> ResourcePolicies.read("the file system policy", row.policy()),
+                    "elasticfilesystem:DescribeFileSystemPolicy",
+                    "elasticfilesystem:PutFileSystemPolicy",
+                    "elasticfilesystem:DeleteFileSystemPolicy")
             .notFound(EfsResources::notFound)
             .tags(TAGS);
     static final ApiResource<AccessPointDescription> ACCESS_POINT = ApiResource.of(

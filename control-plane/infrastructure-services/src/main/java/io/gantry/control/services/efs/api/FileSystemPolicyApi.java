@@ -5,9 +5,9 @@ import static io.gantry.control.services.efs.api.EfsResources.FILE_SYSTEM;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
-import io.gantry.control.aws.policy.PolicyDocument;
 import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.efs.model.DeleteFileSystemPolicyRequest;
@@ -91,7 +91,7 @@ public final class FileSystemPolicyApi {
 
     private static SdkPojo put(RequestContext context, PutFileSystemPolicyRequest request) {
         try {
-            PolicyDocument.parse("policy", request.policy(), PolicyDocument.Kind.RESOURCE);
+            ResourcePolicies.validate(context.scope(), request.policy());
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of("InvalidPolicyException", String.valueOf(malformed.getMessage()));
         }

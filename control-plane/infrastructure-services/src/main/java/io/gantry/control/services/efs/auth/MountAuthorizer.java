@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.efs.model.AccessPointDescription;
 import software.amazon.awssdk.services.efs.model.CreationInfo;
@@ -29,12 +30,16 @@ import software.amazon.awssdk.services.efs.model.PosixUser;
  * Decides what a client may mount. It finds only the file systems of one account and region.
  *
  * @param view the state of that account and region
+ * @param isForeign tests whether an account is outside the installation
  */
-public record MountAuthorizer(View view, AccountRegion region) {
+public record MountAuthorizer(View view, AccountRegion region, Predicate<String> isForeign) {
+    private static final FileSystemMount.PosixUser NOBODY = new FileSystemMount.PosixUser(65_534, 65_534, List.of());
+
     /**
      * What a client asks for.
      *
      * @param path ignored with an access point
+     * @param mayBeRoot whether a process that uses the mount may be root
      * @param principal null for an anonymous client
      * @param eni null for a client outside a VPC
      */
@@ -43,6 +48,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
             @Nullable String accessPointId,
             List<String> path,
             boolean tls,
+            boolean mayBeRoot,
             @Nullable Principal principal,
             @Nullable TaskInterface eni) {}
 
@@ -65,7 +71,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
         }
         CreationInfo info =
                 accessPoint == null ? null : accessPoint.rootDirectory().creationInfo();
-        PosixUser user = accessPoint == null ? null : accessPoint.posixUser();
+
         return new FileSystemMount(
                 new FileSystemKey(region.account(), region.region(), fileSystem.id()),
                 accessPoint == null
@@ -78,7 +84,18 @@ public record MountAuthorizer(View view, AccountRegion region) {
                                 info.ownerGid(),
                                 Integer.parseInt(info.permissions().strip(), 8)),
                 denial("ClientWrite", fileSystem, accessPoint, request) != null,
-                user == null ? null : new FileSystemMount.PosixUser(user.uid(), user.gid(), user.secondaryGids()));
+                userOf(fileSystem, accessPoint, request));
+    }
+
+    /** As in EFS, root becomes nobody unless it is allowed ClientRootAccess. */
+    private FileSystemMount.@Nullable PosixUser userOf(
+            Resource<StoredFileSystem> fileSystem, @Nullable AccessPointDescription accessPoint, Request request) {
+        PosixUser user = accessPoint == null ? null : accessPoint.posixUser();
+        boolean root = user == null ? request.mayBeRoot() : user.uid() == 0;
+        if (root && denial("ClientRootAccess", fileSystem, accessPoint, request) != null) {
+            return NOBODY;
+        }
+        return user == null ? null : new FileSystemMount.PosixUser(user.uid(), user.gid(), user.secondaryGids());
     }
 
     private <M> Resource<M> get(ResourceType<M> type, String idOrArn) throws MountDeniedException {
@@ -98,6 +115,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
         Permission permission = Permission.of(
                         EfsState.SERVICE + ':' + action,
                         fileSystem.model().description().fileSystemArn())
+                .withForeignAccounts(isForeign)
                 .withResourceTags(fileSystem.tags())
                 .with(principal == null ? Map.of() : principal.conditionKeys())
                 .with("aws:CurrentTime", Instant.ofEpochMilli(view.nowMillis()).toString())
@@ -111,9 +129,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
         if (policy != null) {
             policies = policies.withResource(new PolicySet.ResourcePolicy(
                     PolicyDocument.parse(fileSystem.id(), policy, PolicyDocument.Kind.RESOURCE),
-                    principal == null
-                            ? Set.of()
-                            : Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn())),
+                    principal == null ? Set.of() : principal.names(),
                     principal == null ? null : principal.account(),
                     true,
                     false));

@@ -56,6 +56,7 @@ public final class EfsState {
     }
 
     public static void declare(Schema.Builder schema) {
+        FILE_SYSTEMS.declarePolicy(schema, StoredFileSystem::policy, StoredFileSystem::withPolicy);
         FILE_SYSTEMS.declare(schema);
         ACCESS_POINTS.declare(schema);
         MOUNT_TARGETS.declare(schema);

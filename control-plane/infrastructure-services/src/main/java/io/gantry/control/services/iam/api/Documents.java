@@ -21,7 +21,7 @@ final class Documents {
     static void validate(String json, Kind kind) {
         List<Statement> statements;
         try {
-            statements = PolicyDocument.parse("", json, kind).statements();
+            statements = PolicyDocument.validate(json, kind).statements();
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of(MALFORMED, String.valueOf(malformed.getMessage()));
         }

@@ -6,6 +6,7 @@ import static io.gantry.control.services.iam.api.IamResources.PAGING;
 import static io.gantry.control.services.iam.api.IamResources.ROLE;
 import static io.gantry.control.services.iam.api.IamResources.USER;
 
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
@@ -18,6 +19,7 @@ import io.gantry.control.aws.policy.PolicyDocument.Kind;
 import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.iam.core.Entity;
 import io.gantry.control.services.iam.core.IamGroup;
 import io.gantry.control.services.iam.core.IamPolicies;
@@ -199,7 +201,9 @@ final class Simulation {
     }
 
     private EvaluationResult.Builder evaluate(String action, String resource) {
-        var request = new Permission(action, resource, context.context());
+        State root = iam.context().node().replica().state();
+        var request = new Permission(action, resource, context.context())
+                .withForeignAccounts(account -> ForeignAccounts.isForeign(root, iam.account(), account));
         Decision decision = PolicyEvaluator.evaluate(policies, request);
         EvaluationResult.Builder result = EvaluationResult.builder()
                 .evalActionName(action)

@@ -1,12 +1,10 @@
 package io.gantry.control.services.iam.auth;
 
-import io.gantry.common.model.Arn;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
 import io.gantry.common.wire.RoleSession;
 import io.gantry.common.wire.SigV4;
-import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
@@ -66,28 +64,27 @@ public final class IamPrincipals implements PrincipalSource {
             return List.of(permission);
         }
         String arn = IamState.roleArn(account, permission.resource());
-        Arn given = Arn.parse(permission.resource());
-        String foreign = given != null && ForeignAccounts.isForeign(root, account, given.account())
-                ? permission.resource()
-                : arn;
-        var named = new Permission(permission.action(), arn, permission.context()).resolvedFrom(foreign);
+        var named = new Permission(permission.action(), arn, permission.context());
         Resource<IamRole> role = IamState.ROLES.find(IamState.of(root, account), IamState.idOf(arn));
         if (role == null) {
             return List.of(named);
         }
         Permission existing = new Permission(permission.action(), role.model().arn(account), permission.context())
-                .withResourceTags(role.tags())
-                .resolvedFrom(foreign);
+                .withResourceTags(role.tags());
         // The role can be created again, under the path that was named.
         return existing.resource().equals(arn) ? List.of(existing) : List.of(existing, named);
     }
 
     @Override
-    public @Nullable Identity assume(State root, AccountRegion region, Delegation work) {
+    public @Nullable Identity assume(State root, AccountRegion region, Delegation work, boolean strict) {
         String role = work.roleArn();
-        return role == null || IamState.findRole(root, region.account(), role) == null
-                ? null
-                : new ServiceRoles(work.service()).of(root, region, role, work.sourceArn(), null);
+        var roles = new ServiceRoles(work.service());
+        if (role == null || IamState.findRole(root, region.account(), role) == null) {
+            roles.requireOptional(root, region.account(), role, strict);
+            return null;
+        }
+        // Work that needs no permission, such as calling a URL, needs no session either.
+        return work.needed().isEmpty() ? null : roles.of(root, region, role, work.sourceArn(), null, strict);
     }
 
     private @Nullable Principal user(State root, KeyOwner owner) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.iam.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.aws.policy.PolicyCache;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.PolicyDocument.Kind;
 import io.gantry.control.aws.policy.PolicySet;
@@ -8,8 +9,6 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +16,7 @@ import org.jspecify.annotations.Nullable;
  * on the arguments alone. Thread-safe. Each view is the account's {@link IamState#of}.
  */
 public final class IamPolicies {
-    private static final int MAX_CACHED = 4_096;
-
-    private record Source(String name, String json, Kind kind) {}
-
-    private final Map<Source, PolicyDocument> cache = new ConcurrentHashMap<>();
+    private final PolicyCache cache = new PolicyCache();
 
     /** The policies and the boundary of a role, a group, or a user together with its groups. */
     public PolicySet of(View view, String account, PolicyHolder<?> holder) {
@@ -50,16 +45,7 @@ public final class IamPolicies {
 
     /** As {@link PolicyDocument#parse}, with the cache. */
     public PolicyDocument parse(String name, String json, Kind kind) {
-        var source = new Source(name, json, kind);
-        PolicyDocument parsed = cache.get(source);
-        if (parsed == null) {
-            parsed = PolicyDocument.parse(name, json, kind);
-            if (cache.size() >= MAX_CACHED) {
-                cache.clear();
-            }
-            cache.put(source, parsed);
-        }
-        return parsed;
+        return cache.parse(name, json, kind);
     }
 
     private void collect(View view, String account, HeldPolicies held, List<PolicyDocument> into) {

@@ -53,6 +53,8 @@ public final class IamState {
         List.of(USERS, GROUPS, ROLES, POLICIES, INSTANCE_PROFILES, OIDC_PROVIDERS)
                 .forEach(type -> type.declare(schema));
         UserKeys.declare(schema);
+        ROLES.declarePolicy(schema, IamRole::trustPolicy, IamRole::withTrustPolicy);
+        schema.tables(DeletedRole.TABLE).onCommit(PrincipalTracking::onCommit);
     }
 
     private static <M> ResourceType<M> type(String table, Class<M> model, String noun, int quota, String inUse) {

@@ -4,14 +4,17 @@ import static io.gantry.control.services.kms.api.Keys.KEY;
 import static io.gantry.control.services.kms.api.Keys.PAGING;
 import static io.gantry.control.services.kms.api.Keys.onKey;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.AttachedPolicy;
 import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
@@ -58,7 +61,7 @@ public record KeyPolicies(Authorizer authorizer) {
 
     /** As in KMS, a statement without a resource has no effect. */
     static PolicyDocument parse(String text) {
-        var all = PolicyDocument.parse("the key policy", text, PolicyDocument.Kind.RESOURCE);
+        PolicyDocument all = Check.present(ResourcePolicies.read("the key policy", text), "policy");
         return new PolicyDocument(
                 all.name(),
                 all.statements().stream().filter(Statement::hasResources).toList());
@@ -74,11 +77,16 @@ public record KeyPolicies(Authorizer authorizer) {
         Keys.LIMIT.unless(text.length() <= MAX_POLICY_LENGTH, "A key policy can have at most 32768 characters.");
         Scope scope = context.scope();
         try {
+            if (ResourcePolicies.validate(scope, text).statements().stream()
+                    .anyMatch(statement -> !statement.allows() && !statement.hasResources())) {
+                throw MALFORMED.apply(
+                        "A Deny in a key policy has no effect without a Resource. Add \"Resource\": \"*\".");
+            }
             Permission replace = Permission.of("kms:PutKeyPolicy", KEY.arn(scope, key))
                     .withResourceTags(key.tags())
                     .with(Keys.conditions(scope, key))
                     .with("kms:" + BYPASS, "false")
-                    .withRequiredPolicy(parse(text));
+                    .withPolicy(new AttachedPolicy(parse(text), true, true));
             if (!bypassesCheck(request)) {
                 authorizer.requireIn(scope, context.caller(), List.of(replace));
             }

@@ -41,7 +41,7 @@ final class Keys {
             .namedBy("KeyId", "TargetKeyId")
             .foundBy(Keys::find, Resource::id)
             .conditions(Keys::conditions)
-            .requiredPolicy(key -> KeyPolicies.parse(key.policy()))
+            .requiredPolicy(key -> KeyPolicies.parse(key.policy()), "kms:GetKeyPolicy", "kms:PutKeyPolicy")
             .tags(new TagRules("kms:TagResource", new ErrorType("TagException"))
                     .tooMany(LIMIT)
                     .paged(PAGING));

@@ -46,6 +46,7 @@ public final class KmsState {
     private KmsState() {}
 
     public static void declare(Schema.Builder schema) {
+        KEYS.declarePolicy(schema, StoredKey::policy, StoredKey::withPolicy);
         KEYS.declare(schema);
         ALIASES.declare(schema);
         schema.command("kms.scheduleDeletion", FeatureLevel.V3, ScheduleDeletion.class, KmsState::schedule)

@@ -4,9 +4,15 @@ import static io.gantry.control.services.logs.api.LogRequests.INVALID;
 import static io.gantry.control.services.logs.api.LogRequests.PAGING;
 import static io.gantry.control.services.logs.core.LogsState.POLICIES;
 
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.MalformedPolicyException;
+import io.gantry.control.aws.policy.PolicyDocument;
+import io.gantry.control.aws.policy.Statement;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteResourcePolicyRequest;
@@ -16,8 +22,6 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.PolicyScope;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutResourcePolicyRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutResourcePolicyResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ResourcePolicy;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Stores an account's resource policies. In AWS they let other AWS services write logs. */
 public final class ResourcePolicies {
@@ -35,8 +39,10 @@ public final class ResourcePolicies {
 
     private static SdkPojo put(RequestContext context, PutResourcePolicyRequest request) {
         String name = name(request.policyName());
-        if (!isJsonObject(LogRequests.orEmpty(request.policyDocument()))) {
-            throw INVALID.apply("policyDocument must be a JSON object.");
+        try {
+            validate(LogRequests.orEmpty(request.policyDocument()));
+        } catch (MalformedPolicyException malformed) {
+            throw INVALID.apply("Invalid policyDocument: " + malformed.getMessage());
         }
         var policy = ResourcePolicy.builder()
                 .policyName(name)
@@ -54,11 +60,28 @@ public final class ResourcePolicies {
                 .build();
     }
 
-    private static boolean isJsonObject(String text) {
-        try {
-            return JsonMapper.shared().readTree(text).isObject();
-        } catch (JacksonException malformed) {
-            return false;
+    /** Warns of the policies that an earlier release stored, and that are not accepted any more. */
+    public static Stream<Headroom> rejected(State root) {
+        return io.gantry.control.aws.ResourcePolicies.rejected(
+                root, POLICIES, ResourcePolicy::policyDocument, ResourcePolicies::validate);
+    }
+
+    /** The policies decide only what services write, so a statement about other callers would have no effect. */
+    private static void validate(String text) {
+        for (Statement statement :
+                PolicyDocument.validate(text, PolicyDocument.Kind.RESOURCE).statements()) {
+            boolean ofServices = !statement.hasNotPrincipal()
+                    && statement.principals().stream()
+                            .allMatch(name -> name.startsWith("Service:") || (name.equals("*") && statement.allows()));
+            if (!statement.allows() && statement.principals().contains("Service:delivery.logs.amazonaws.com")) {
+                throw new MalformedPolicyException(
+                        "Gantry cannot deny a delivery of access logs. Delete the delivery instead.");
+            }
+            if (!ofServices) {
+                throw new MalformedPolicyException(
+                        "Statement %s must name services. Gantry controls users and roles only by their IAM policies."
+                                .formatted(statement.id()));
+            }
         }
     }
 

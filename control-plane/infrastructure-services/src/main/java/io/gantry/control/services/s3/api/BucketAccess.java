@@ -11,6 +11,7 @@ import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.s3.core.BucketRow;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,10 @@ import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 /** Decides a request by the caller's policies and the bucket's. Thread-safe. */
 public final class BucketAccess {
     private static final int MAX_CACHED_POLICIES = 1_000;
+
+    /** Writes the access logs of load balancers as their account. A policy can also name it. */
+    private static final String LOG_DELIVERY = "logdelivery.elasticloadbalancing.amazonaws.com";
+
     private static final BucketPolicy NO_POLICY = new BucketPolicy(new PolicyDocument("none", List.of()), false);
     private static final Principal ANONYMOUS = new Principal(
             "anonymous",
@@ -75,18 +80,21 @@ public final class BucketAccess {
         }
         authorizer.require(
                 caller,
-                withPolicy(principal, policy.document(), account, owner),
+                withPolicy(principal, policy.document(), account, owner, caller.identity()),
                 List.of(needed.with("s3:ResourceAccount", bucket.account())
                         .with("aws:ResourceAccount", bucket.account())));
     }
 
     private static Principal withPolicy(
-            Principal principal, PolicyDocument policy, @Nullable String account, boolean owner) {
-        Set<String> names = Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn()));
+            Principal principal, PolicyDocument policy, @Nullable String account, boolean owner, Identity caller) {
+        Set<String> names = new HashSet<>(principal.names());
+        if (caller.accessKey().equals(LOG_DELIVERY) && Authorizer.isRoot(caller)) {
+            names.add("Service:" + LOG_DELIVERY);
+        }
         Principal extended = principal.withPolicies(
                 principal.policies().withResource(new PolicySet.ResourcePolicy(policy, names, account, owner, false)));
         Principal limit = principal.limit();
-        return limit == null ? extended : extended.limitedBy(withPolicy(limit, policy, account, owner));
+        return limit == null ? extended : extended.limitedBy(withPolicy(limit, policy, account, owner, caller));
     }
 
     BucketPolicy policy(BucketRow bucket) {
@@ -97,7 +105,7 @@ public final class BucketAccess {
         if (policies.size() >= MAX_CACHED_POLICIES) {
             policies.clear();
         }
-        return policies.computeIfAbsent(text, _ -> BucketPolicy.parse(bucket.name(), text));
+        return policies.computeIfAbsent(text, BucketPolicy::parse);
     }
 
     static WireException denied(String reason) {

@@ -16,13 +16,14 @@ record BucketPolicy(PolicyDocument document, boolean isPublic) {
     private static final int MAX_BYTES = 20 << 10;
     private static final String MALFORMED = "MalformedPolicy";
 
-    static BucketPolicy parse(String bucket, String text) {
-        PolicyDocument document;
+    /** Parses a policy that is being saved. */
+    static BucketPolicy validate(String bucket, String text) {
         try {
-            document = PolicyDocument.parse("bucket policy", text, PolicyDocument.Kind.RESOURCE);
+            var _ = PolicyDocument.validate(text, PolicyDocument.Kind.RESOURCE);
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of(MALFORMED, String.valueOf(malformed.getMessage()));
         }
+
         JsonNode json = JsonMapper.shared().readTree(text.replaceFirst("^\uFEFF", ""));
         Errors.require(
                 JsonMapper.shared().writeValueAsBytes(json).length <= MAX_BYTES && text.length() <= 4 * MAX_BYTES,
@@ -41,6 +42,12 @@ record BucketPolicy(PolicyDocument document, boolean isPublic) {
                             MALFORMED,
                             "Policy has invalid resource: " + resource));
         }
-        return new BucketPolicy(document, PublicAccess.isGrantedBy(text));
+        return parse(text);
+    }
+
+    static BucketPolicy parse(String text) {
+        return new BucketPolicy(
+                PolicyDocument.parse("bucket policy", text, PolicyDocument.Kind.RESOURCE),
+                PublicAccess.isGrantedBy(text));
     }
 }

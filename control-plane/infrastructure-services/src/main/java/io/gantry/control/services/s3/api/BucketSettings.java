@@ -102,13 +102,13 @@ final class BucketSettings {
 
     private static SdkPojo getPolicyStatus(BucketCall call, GetBucketPolicyStatusRequest request) {
         return GetBucketPolicyStatusResponse.builder()
-                .policyStatus(status -> status.isPublic(
-                        BucketPolicy.parse(call.bucket().name(), policy(call)).isPublic()))
+                .policyStatus(status ->
+                        status.isPublic(BucketPolicy.parse(policy(call)).isPublic()))
                 .build();
     }
 
     private static void putPolicy(BucketCall call, PutBucketPolicyRequest request) {
-        if (BucketPolicy.parse(request.bucket(), request.policy()).isPublic()
+        if (BucketPolicy.validate(request.bucket(), request.policy()).isPublic()
                 && Setting.PUBLIC_ACCESS
                         .of(call.bucket())
                         .map(PublicAccessBlockConfiguration::blockPublicPolicy)

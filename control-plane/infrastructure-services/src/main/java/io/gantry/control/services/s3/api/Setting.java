@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.model.Tagging;
 /** A subresource of a bucket, which its row keeps as the JSON of a model. */
 public record Setting<T extends SdkPojo>(String name, Class<T> type) {
     /** The policy is kept as the text that the client sent. */
-    static final String POLICY = "policy";
+    static final String POLICY = BucketRow.POLICY;
 
     public static final Setting<GetBucketLifecycleConfigurationResponse> LIFECYCLE =
             new Setting<>("lifecycle", GetBucketLifecycleConfigurationResponse.class);

@@ -20,6 +20,9 @@ public record BucketRow(
     /** The setting whose value is Enabled or Suspended. */
     public static final String VERSIONING = "versioning";
 
+    /** The setting that holds the bucket's policy. */
+    public static final String POLICY = "policy";
+
     /** Names a bucket in a command, so that it cannot reach a later bucket of the same name. */
     public record Ref(String name, String id) {
         @Nullable BucketRow find(View view) {

@@ -47,6 +47,7 @@ public final class S3State {
     private S3State() {}
 
     public static void declare(Schema.Builder schema) {
+        schema.policies(new BucketPolicies());
         schema.tables(BUCKETS, OBJECTS, UPLOADS, PARTS)
                 .quota(BUCKETS, 10_000, "TooManyBuckets")
                 .quota(OBJECTS, 100_000, QUOTA_EXCEEDED)

@@ -5,9 +5,9 @@ import static io.gantry.control.services.secretsmanager.api.Secrets.onSecret;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.PublicAccess;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +28,10 @@ public final class SecretPolicies {
                 .rejects("PolicyName");
     }
 
-    /** Throws {@link MalformedPolicyException} with the cause. */
-    static PolicyDocument parse(String text) {
-        return PolicyDocument.parse("the secret's policy", text, PolicyDocument.Kind.RESOURCE);
-    }
-
     private static SdkPojo put(RequestContext context, PutResourcePolicyRequest request) {
         String text = request.resourcePolicy();
         try {
-            var _ = parse(text);
+            var _ = ResourcePolicies.validate(context.scope(), text);
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of("MalformedPolicyDocumentException", String.valueOf(malformed.getMessage()));
         }

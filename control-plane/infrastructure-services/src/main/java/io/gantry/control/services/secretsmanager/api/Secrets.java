@@ -9,6 +9,7 @@ import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Operation;
@@ -35,7 +36,11 @@ final class Secrets {
             .namedBy("SecretId")
             .resolvedBy(Secrets::find, row -> row.model().arn())
             .normalizedBy(name -> name + '-' + "X".repeat(SUFFIX_LENGTH))
-            .policy(secret -> secret.policy() == null ? null : SecretPolicies.parse(secret.policy()))
+            .policy(
+                    secret -> ResourcePolicies.read("the secret's policy", secret.policy()),
+                    "secretsmanager:GetResourcePolicy",
+                    "secretsmanager:PutResourcePolicy",
+                    "secretsmanager:DeleteResourcePolicy")
             .tags(TAGS);
 
     private Secrets() {}

@@ -33,6 +33,7 @@ public final class SecretsState {
 
     public static void declare(Schema.Builder schema) {
         SECRETS.declare(schema);
+        SECRETS.declarePolicy(schema, StoredSecret::policy, StoredSecret::withPolicy);
         Rotation.TYPE.declare(schema);
         schema.command(
                         "secretsmanager.scheduleDeletion",

@@ -4,6 +4,9 @@ import static io.gantry.control.services.sns.api.SnsRequests.require;
 
 import io.gantry.control.aws.Destinations;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.DeliveryPolicy;
 import io.gantry.control.services.sns.core.SnsJson;
@@ -19,10 +22,10 @@ final class Attributes {
 
     private Attributes() {}
 
-    static Map<String, String> ofTopic(Map<String, String> old, Map<String, String> changes) {
+    static Map<String, String> ofTopic(Scope scope, Map<String, String> old, Map<String, String> changes) {
         return merge(old, changes, (name, value) -> {
             switch (name) {
-                case "Policy" -> SnsJson.object(value);
+                case "Policy" -> ResourcePolicies.validate(scope, value);
                 case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(name, value), Map.of());
                 case "SignatureVersion" -> require(value.matches("[12]"), "SignatureVersion must be 1 or 2");
                 case "DisplayName", "TracingConfig" -> {}
@@ -90,7 +93,7 @@ final class Attributes {
             require(value.length() <= MAX_LENGTH, "%s is longer than %d characters".formatted(name, MAX_LENGTH));
             try {
                 validator.accept(name, value);
-            } catch (IllegalArgumentException malformed) {
+            } catch (IllegalArgumentException | MalformedPolicyException malformed) {
                 throw SnsRequests.invalid(name + ": " + malformed.getMessage());
             }
             merged.put(name, value);

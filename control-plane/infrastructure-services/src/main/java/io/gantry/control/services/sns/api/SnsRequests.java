@@ -5,6 +5,7 @@ import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Paging;
 import io.gantry.control.aws.api.TagRules;
@@ -28,6 +29,10 @@ final class SnsRequests {
     static final ApiResource<TopicRow> TOPIC = ApiResource.of(SnsState.TOPICS, "sns:topic", "")
             .namedBy(request -> RequestMembers.text(request, "TopicArn", "TargetArn", "Name"))
             .notFound(_ -> NOT_FOUND.apply("Topic does not exist"))
+            .policy(
+                    row -> ResourcePolicies.read("the topic's policy", row.policy()),
+                    "sns:GetTopicAttributes",
+                    "sns:SetTopicAttributes")
             .tags(TAGS);
     static final ApiResource<SubscriptionRow> SUBSCRIPTION = ApiResource.of(
                     SnsState.SUBSCRIPTIONS, "sns:subscription", "")

@@ -72,7 +72,7 @@ public final class Topics {
     }
 
     private static SdkPojo create(RequestContext context, CreateTopicRequest request) {
-        Map<String, String> attributes = Attributes.ofTopic(Map.of(), request.attributes());
+        Map<String, String> attributes = Attributes.ofTopic(context.scope(), Map.of(), request.attributes());
         SnsRequests.require(
                 request.name().matches("[\\w-]{1,256}"),
                 "Topic Name must have 1 to 256 letters, digits, hyphens and underscores");
@@ -127,7 +127,7 @@ public final class Topics {
         SnsRequests.id(context, request.topicArn());
         var change = Attributes.one(request.attributeName(), request.attributeValue());
         TOPIC.update(context, request, row -> {
-            var merged = Attributes.ofTopic(row.model().attributes(), change);
+            var merged = Attributes.ofTopic(context.scope(), row.model().attributes(), change);
             return row.withModel(new TopicRow(row.model().arn(), merged));
         });
     }

@@ -43,6 +43,7 @@ public final class SnsState {
     private SnsState() {}
 
     public static void declare(Schema.Builder schema) {
+        TOPICS.declarePolicy(schema, TopicRow::policy, TopicRow::withPolicy);
         TOPICS.declare(schema);
         SUBSCRIPTIONS.declare(schema);
         NotificationCursor.TYPE.declare(schema);

@@ -143,7 +143,7 @@ public final class RoleSessions {
         Principal principal = authorizer.principal(target.root(), caller.identity());
         var trust = new ResourcePolicy(
                 trustPolicy(target),
-                Set.copyOf(List.of("AWS:" + principal.arn(), "AWS:" + principal.entityArn())),
+                principal.names(),
                 principal.account(),
                 principal.account().equals(target.account()),
                 true);
@@ -263,7 +263,7 @@ public final class RoleSessions {
         if (policy != null) {
             rejectIf(policy.length() > MAX_POLICY_LENGTH, "A session policy can have at most 2048 characters.");
             try {
-                PolicyDocument.parse(name, policy, PolicyDocument.Kind.IDENTITY);
+                PolicyDocument.validate(policy, PolicyDocument.Kind.IDENTITY);
             } catch (MalformedPolicyException malformed) {
                 throw AwsErrors.of("MalformedPolicyDocument", String.valueOf(malformed.getMessage()));
             }

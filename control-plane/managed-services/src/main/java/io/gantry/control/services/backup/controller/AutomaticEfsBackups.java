@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.backup.model.BackupJob;
 /** Creates a daily job for each file system whose backup policy is enabled. */
 final class AutomaticEfsBackups {
     private static final String VAULT = "aws/efs/automatic-backup-vault";
-    private static final String ROLE = "role/aws-service-role/backup.amazonaws.com/AWSServiceRoleForBackup";
+    public static final String ROLE = "role/aws-service-role/backup.amazonaws.com/AWSServiceRoleForBackup";
     private static final Duration TIME_OF_DAY = Duration.ofHours(5);
     private static final long RETENTION_DAYS = 35;
 

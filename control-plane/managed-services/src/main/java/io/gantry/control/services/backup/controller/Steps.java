@@ -54,9 +54,12 @@ final class Steps {
         });
     }
 
-    /** The identity of a job; getting it fails the job if the role does not trust AWS Backup. */
+    /** The identity of a job; getting it fails the job if AWS Backup cannot assume the role. */
     static Supplier<Identity> role(Scope scope, String roleArn, String vaultArn, @Nullable String configuredBy) {
-        return () -> new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL)
-                .of(scope.node().replica().state(), scope.region(), roleArn, vaultArn, configuredBy);
+        var roles = new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL);
+        // Gantry creates no service-linked roles, and only an account's own jobs act with this one's rights.
+        return configuredBy == null && roleArn.endsWith(':' + AutomaticEfsBackups.ROLE)
+                ? () -> roles.ofAccount(scope.region())
+                : () -> roles.of(scope.node(), scope.region(), roleArn, vaultArn, configuredBy);
     }
 }

@@ -8,8 +8,11 @@ import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.RegionLoop.Scope;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.SdkTags;
+import io.gantry.control.aws.policy.AttachedPolicy;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
@@ -234,12 +237,15 @@ record EfsDriver(Authorizer authorizer) implements ResourceDriver {
     }
 
     private void authorize(Identity role, String action, Resource<StoredFileSystem> fileSystem) {
+        PolicyDocument policy = ResourcePolicies.read(
+                "the file system policy", fileSystem.model().policy());
         authorizer.requireWithoutWaiting(
                 role,
                 Permission.of(
                                 EfsState.SERVICE + ':' + action,
                                 fileSystem.model().description().fileSystemArn())
-                        .withResourceTags(fileSystem.tags()));
+                        .withResourceTags(fileSystem.tags())
+                        .withPolicy(policy == null ? null : new AttachedPolicy(policy, false, true)));
     }
 
     private static Resource<StoredFileSystem> get(State state, String id) {

@@ -7,6 +7,7 @@ import io.gantry.control.aws.CallTokens;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.cloudformation.core.StackOperation;
 import io.gantry.control.services.cloudformation.core.StackRow;
@@ -15,6 +16,7 @@ import io.gantry.control.services.cloudformation.template.DynamicReference;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.iam.auth.ServiceRoles;
+import io.gantry.control.services.iam.core.IamState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,12 +48,12 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
     /** Throws if the role does not exist, or does not trust CloudFormation. */
     public static StackCalls of(NodeContext node, AccountRegion region, String stackId, StackOperation operation) {
         String role = operation.roleArn();
-        Identity identity = ROLES.of(node.replica().state(), region, role, stackId, operation.principal());
-        // ServiceRoles falls back to the caller.
-        if (role != null
-                && (identity.role() == null || !identity.role().roleArn().equals(role))) {
+        State iam = IamState.of(node.replica().state(), region.account());
+        if (role != null && IamState.findByArn(iam, IamState.ROLES, region.account(), role) == null) {
             throw AwsErrors.of(StackState.VALIDATION_ERROR, "Role %s is invalid or cannot be assumed".formatted(role));
         }
+        Identity identity = ROLES.of(node, region, role, stackId, operation.principal());
+
         return new StackCalls(node, identity, stackId);
     }
 

@@ -76,7 +76,7 @@ public final class Triggers {
                 scope,
                 row.id(),
                 () -> ROLES.of(
-                        scope.node().replica().state(),
+                        scope.node(),
                         region,
                         group.serviceRoleArn(),
                         arn,

@@ -6,6 +6,7 @@ import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Operation;
@@ -34,6 +35,11 @@ public record EcrRequests(RepositoryAccess access, URI url) {
     static final ApiResource<RepositoryRow> REPOSITORY = ApiResource.of(
                     EcrState.REPOSITORIES, "ecr:repository", "repository/")
             .namedBy("repositoryName")
+            .policy(
+                    row -> ResourcePolicies.read("the repository policy", row.policy()),
+                    "ecr:GetRepositoryPolicy",
+                    "ecr:SetRepositoryPolicy",
+                    "ecr:DeleteRepositoryPolicy")
             .tags(new TagRules("ecr:TagResource", new ErrorType("InvalidTagParameterException"))
                     .tooMany(new ErrorType("TooManyTagsException")));
 

@@ -9,9 +9,9 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
+import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.services.ecr.core.RepositoryRow;
 import io.gantry.control.services.ecr.document.LifecyclePolicy;
-import io.gantry.control.services.ecr.store.RepositoryAccess;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public record RepositoryPolicyApi(EcrRequests requests) {
 
     private SdkPojo setPolicy(RequestContext context, SetRepositoryPolicyRequest request) {
         try {
-            var _ = RepositoryAccess.parsePolicy(request.policyText());
+            var _ = PolicyDocument.validate(request.policyText(), PolicyDocument.Kind.RESOURCE);
         } catch (MalformedPolicyException malformed) {
             throw INVALID.apply("Invalid repository policy provided: " + malformed.getMessage());
         }

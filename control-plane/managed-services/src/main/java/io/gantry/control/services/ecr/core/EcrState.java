@@ -58,6 +58,7 @@ public final class EcrState {
     private EcrState() {}
 
     public static void declare(Schema.Builder schema) {
+        REPOSITORIES.declarePolicy(schema, RepositoryRow::policy, RepositoryRow::withPolicy);
         REPOSITORIES.declare(schema);
         SCANNING.declare(schema);
         schema.tables(IMAGES, TAGS, LAYERS, UPLOADS)

@@ -7,6 +7,7 @@ import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.core.WorkerKey;
@@ -21,6 +22,7 @@ import io.gantry.control.services.ecr.core.RepositoryRow;
 import io.gantry.control.services.ecs.auth.ExecutionRights;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,6 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
     private static final Set<String> PULL =
             Set.of("BatchGetImage", "GetDownloadUrlForLayer", "BatchCheckLayerAvailability");
     private static final PolicyDocument NO_POLICY = new PolicyDocument("the repository policy", List.of());
-
-    /** Throws {@link MalformedPolicyException} with the cause. */
-    public static PolicyDocument parsePolicy(String text) {
-        return PolicyDocument.parse(NO_POLICY.name(), text, PolicyDocument.Kind.RESOURCE);
-    }
 
     /**
      * Opens a repository; throws if the action is denied or the repository does not exist.
@@ -78,9 +75,9 @@ public record RepositoryAccess(NodeContext node, Authorizer authorizer) {
             return;
         }
         String text = row == null ? null : row.model().policy();
-        PolicyDocument policy = text == null ? NO_POLICY : parsePolicy(text);
+        PolicyDocument policy = Objects.requireNonNullElse(ResourcePolicies.read(NO_POLICY.name(), text), NO_POLICY);
         Permission needed = Permission.of("ecr:" + action, id.arn())
-                .resolvedFrom(TaskImages.arnNamedBy(root, identity.role(), id))
+                .withAliases(arn -> id.equals(TaskImages.locateByArn(root, Callers.namespace(root, identity), arn)))
                 .withResourceTags(row == null ? Map.of() : row.tags());
         authorizer.require(caller, principal.withResourcePolicy(policy, sameAccount), List.of(needed));
     }

@@ -4,7 +4,6 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.aws.ForeignAccounts;
@@ -58,18 +57,25 @@ public final class TaskImages {
         }
         AccountRegion home = Check.present(root.realm(), "realm").home();
         EcrImage aws = EcrImage.parse(image);
-        Stream<RepositoryId> candidates;
-        if (aws == null) {
-            candidates = Stream.of(RepositoryId.ofPath(home, parts[1]));
-        } else {
-            String account = ForeignAccounts.isForeign(root, task.account(), aws.registryId())
-                    ? task.account()
-                    : aws.registryId();
-            candidates = Stream.of(aws.region(), task.region(), home.region())
-                    .filter(AccountRegion::isRegion)
-                    .map(region -> new RepositoryId(new AccountRegion(region, account), parts[1]));
+        if (aws != null) {
+            return locate(root, task, aws.registryId(), aws.region(), parts[1]);
         }
-        return candidates.filter(id -> id.find(root) != null).findFirst().orElse(null);
+        RepositoryId id = RepositoryId.ofPath(home, parts[1]);
+        return id.find(root) == null ? null : id;
+    }
+
+    private static @Nullable RepositoryId locate(
+            State root, AccountRegion task, String registry, String region, String name) {
+        String account = ForeignAccounts.isForeign(root, task.account(), registry) ? task.account() : registry;
+        return Stream.of(
+                        region,
+                        task.region(),
+                        Check.present(root.realm(), "realm").region())
+                .filter(AccountRegion::isRegion)
+                .map(each -> new RepositoryId(new AccountRegion(each, account), name))
+                .filter(id -> id.find(root) != null)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -189,25 +195,12 @@ public final class TaskImages {
         return roles;
     }
 
-    /** The ARN by which the task of a role's session names a repository, which may be in a foreign account. */
-    static String arnNamedBy(State root, @Nullable AssumedRole role, RepositoryId repository) {
-        Arn arn = role == null ? null : Arn.parse(role.taskArn());
-        if (role == null || arn == null) {
-            return repository.arn();
-        }
-        var region = new AccountRegion(arn.region(), arn.account());
-        ClusterState state = ClusterState.of(root.in(region));
-        Task task = state.tasks().get(TaskId.parse(role.sessionName()));
-        TaskDefinitionRow row = task == null ? null : state.taskDefinitions().get(task.taskDefinition());
-        if (row == null) {
-            return repository.arn();
-        }
-        return row.definition().containerDefinitions().stream()
-                .filter(each -> repository.equals(locate(root, region, each.image())))
-                .flatMap(each -> Stream.ofNullable(EcrImage.parse(each.image())))
-                .map(image -> new Arn("ecr", image.region(), image.registryId(), "repository/" + repository.name())
-                        .toString())
-                .findFirst()
-                .orElse(repository.arn());
+    /** The existing repository that a task reaches with an image of the repository with this ARN, or null. */
+    static @Nullable RepositoryId locateByArn(State root, AccountRegion task, String repositoryArn) {
+        Arn arn = Arn.parse(repositoryArn);
+        String prefix = "repository/";
+        return arn == null || !arn.service().equals("ecr") || !arn.resource().startsWith(prefix)
+                ? null
+                : locate(root, task, arn.account(), arn.region(), arn.resource().substring(prefix.length()));
     }
 }

@@ -4,8 +4,10 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.auth.RequestKeys;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.kernel.state.Reply;
@@ -88,7 +90,12 @@ final class LogTarget {
     private static void authorize(RegionLoop.Scope scope, Invocation invocation, Permission permission) {
         var service = new ServicePrincipal(
                 invocation.principal(), invocation.sourceArn(), scope.region().account());
-        if (!service.isAllowed(LogsState.policies(scope.state()), permission)) {
+        if (!service.isAllowed(
+                LogsState.policies(scope.state()),
+                RequestKeys.ofService(
+                                permission, scope.region(), scope.node().clock().nowMillis())
+                        .withForeignAccounts(account -> ForeignAccounts.isForeign(
+                                scope.node().replica().state(), scope.region().account(), account)))) {
             throw AwsErrors.of(
                     403,
                     "AccessDenied",

@@ -121,22 +121,19 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                 invocation.principal(), invocation.sourceArn(), scope.region().account());
     }
 
-    private static CompletableFuture<?> publish(RegionLoop.Scope scope, Invocation invocation) {
+    /** Without a role, the principal who put the target and the topic's own policy must both allow it. */
+    private CompletableFuture<?> publish(RegionLoop.Scope scope, Invocation invocation) {
         String arn = invocation.target().arn();
-        var service = new ServicePrincipal(
-                invocation.principal(), invocation.sourceArn(), scope.region().account());
-        String denial =
-                invocation.target().roleArn() == null ? TopicPolicies.denialOf(scope.state(), service, arn) : null;
-        if (denial != null) {
-            throw AwsErrors.of(403, "AccessDenied", denial);
+        var request = PublishRequest.builder()
+                .topicArn(arn)
+                .message(invocation.payload())
+                .build();
+        Permission publish = TopicPolicies.toPublishUnderOwnPolicy(scope.state(), arn);
+        if (invocation.target().roleArn() != null || publish == null) {
+            return call(scope, invocation, request);
         }
-        return call(
-                scope,
-                invocation,
-                PublishRequest.builder()
-                        .topicArn(arn)
-                        .message(invocation.payload())
-                        .build());
+        authorizer.requireWithoutWaiting(identity(scope, invocation), publish);
+        return deliver(scope, invocation, false, request);
     }
 
     private static CompletableFuture<?> call(RegionLoop.Scope scope, Invocation invocation, SdkPojo request) {
@@ -165,11 +162,6 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
         // Scheduler's source, in a trust policy, is the schedule's group.
         String source = invocation.sourceArn().replaceFirst(":schedule/([^/]+)/.*", ":schedule-group/$1");
         return new ServiceRoles(invocation.principal())
-                .of(
-                        scope.node().replica().state(),
-                        scope.region(),
-                        invocation.target().roleArn(),
-                        source,
-                        invocation.configuredBy());
+                .of(scope.node(), scope.region(), invocation.target().roleArn(), source, invocation.configuredBy());
     }
 }

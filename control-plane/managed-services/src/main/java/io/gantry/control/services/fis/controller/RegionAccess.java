@@ -22,6 +22,9 @@ import software.amazon.awssdk.core.SdkPojo;
 record RegionAccess(RegionLoop.Scope scope, Authorizer authorizer) {
     private static final ServiceRoles ROLES = new ServiceRoles(FisState.SERVICE_PRINCIPAL);
 
+    /** {@code gantry chaos run} names this role, and has its caller's rights unless it was created. */
+    private static final String CHAOS_ROLE = ":role/gantry-chaos";
+
     NodeContext node() {
         return scope.node();
     }
@@ -40,12 +43,9 @@ record RegionAccess(RegionLoop.Scope scope, Authorizer authorizer) {
     }
 
     Identity roleOf(ExperimentRow row) {
-        return ROLES.of(
-                root(),
-                scope.region(),
-                row.experiment().roleArn(),
-                row.experiment().arn(),
-                row.startedBy());
+        String role = row.experiment().roleArn();
+        boolean strict = node().strictRoles() && !role.endsWith(CHAOS_ROLE);
+        return ROLES.of(root(), scope.region(), role, row.experiment().arn(), row.startedBy(), strict);
     }
 
     void require(ExperimentRow row, Permission permission) {

@@ -6,12 +6,12 @@ import static io.gantry.control.services.lambda.core.LambdaState.MAPPINGS;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Paging;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.lambda.core.FunctionName;
 import io.gantry.control.services.lambda.core.FunctionRevision;
@@ -76,12 +76,7 @@ public final class LambdaResources {
     private static ApiResource<FunctionRow> function() {
         return ApiResource.of(FUNCTIONS, "lambda:function", "function:")
                 .notFound(name -> NOT_FOUND.apply("Function not found: " + name))
-                .policy(row -> {
-                    String text = row.policy("");
-                    return text == null
-                            ? null
-                            : PolicyDocument.parse("the function's policy", text, PolicyDocument.Kind.RESOURCE);
-                });
+                .policy(row -> ResourcePolicies.read("the function's policy", row.policy("")));
     }
 
     private static FunctionName parse(Scope scope, String text) {

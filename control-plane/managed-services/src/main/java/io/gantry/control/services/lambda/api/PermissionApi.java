@@ -10,9 +10,9 @@ import io.gantry.common.check.Check;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
-import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.services.lambda.core.FunctionRow;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -108,7 +108,7 @@ public final class PermissionApi {
                             policy.length() <= MAX_POLICY_LENGTH,
                             "The final policy size is bigger than the limit (20480).");
             try {
-                var _ = PolicyDocument.parse("", policy, PolicyDocument.Kind.RESOURCE);
+                var _ = ResourcePolicies.validate(context.scope(), "{\"Statement\":" + statement + '}');
             } catch (MalformedPolicyException malformed) {
                 throw INVALID.apply(String.valueOf(malformed.getMessage()));
             }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.lambda.model.AliasConfiguration;
@@ -53,6 +54,12 @@ public record FunctionRow(
         return joined.isEmpty()
                 ? null
                 : "{\"Version\":\"2012-10-17\",\"Id\":\"default\",\"Statement\":[" + joined + "]}";
+    }
+
+    FunctionRow withEditedStatements(UnaryOperator<String> edit) {
+        var changed = new TreeMap<>(statements);
+        changed.replaceAll((_, json) -> edit.apply(json));
+        return new FunctionRow(latest, lastVersion, reservedConcurrency, aliases, changed, invokeConfigs);
     }
 
     public FunctionRow with(FunctionRevision next, int version) {

@@ -63,6 +63,7 @@ public final class LambdaState {
     private LambdaState() {}
 
     public static void declare(Schema.Builder schema) {
+        FUNCTIONS.declarePolicies(schema, FunctionRow::withEditedStatements);
         Stream.of(FUNCTIONS, VERSIONS, EVENTS, MAPPINGS).forEach(type -> type.declare(schema));
     }
 

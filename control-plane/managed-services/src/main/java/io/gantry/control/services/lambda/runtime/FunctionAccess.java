@@ -42,7 +42,7 @@ public final class FunctionAccess {
             throw error;
         }
         try {
-            var _ = ROLES.of(root, region, function.role(), function.functionArn(), null);
+            var _ = ROLES.of(node, region, function.role(), function.functionArn(), null);
         } catch (AwsServiceException untrusted) {
             throw error;
         }

@@ -5,6 +5,7 @@ import static io.gantry.control.services.sqs.core.SqsState.QUEUES;
 import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Paging;
@@ -58,7 +59,11 @@ public record QueueApi(Queues queues) {
             .namedBy("QueueUrl", "QueueName")
             .resolvedBy(QueueApi::find, Resource::id)
             .normalizedBy(url -> url.substring(url.lastIndexOf('/') + 1))
-            .policy(queue -> QueueAttributes.policy(queue.attributes().get("Policy")))
+            .policy(
+                    queue -> ResourcePolicies.read("the queue's policy", queue.policy()),
+                    "sqs:GetQueueUrl",
+                    "sqs:GetQueueAttributes",
+                    "sqs:SetQueueAttributes")
             .tags(new TagRules("sqs:TagQueue", INVALID));
 
     public void declare(ServiceApi service) {
@@ -184,6 +189,7 @@ public record QueueApi(Queues queues) {
 
     private static Resource<QueueRow> validated(
             RequestContext context, Map<String, String> changes, Resource<QueueRow> row) {
+        QueueAttributes.validatePolicy(context.scope(), changes.get("Policy"));
         String arn = row.model().deadLetterArn();
         if (arn.isEmpty() || !changes.containsKey("RedrivePolicy")) {
             return row;

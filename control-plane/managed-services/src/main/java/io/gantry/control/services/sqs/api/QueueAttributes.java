@@ -2,8 +2,9 @@ package io.gantry.control.services.sqs.api;
 
 import io.gantry.control.aws.Destinations;
 import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.ResourcePolicies;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.MalformedPolicyException;
-import io.gantry.control.aws.policy.PolicyDocument;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,10 +89,7 @@ final class QueueAttributes {
                             "Gantry encrypts no messages under a customer's key. Use alias/aws/sqs.");
                     yield value;
                 }
-                case "Policy" -> {
-                    var _ = policy(value);
-                    yield value;
-                }
+                case "Policy" -> value;
                 case "RedrivePolicy" -> redrivePolicy(JsonMapper.shared().readTree(value));
                 case "RedriveAllowPolicy" -> {
                     var _ = oneOf(
@@ -108,13 +106,17 @@ final class QueueAttributes {
             };
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException("It is not valid JSON.", malformed);
-        } catch (MalformedPolicyException malformed) {
-            throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
     }
 
-    static @Nullable PolicyDocument policy(@Nullable String text) {
-        return text == null ? null : PolicyDocument.parse("the queue's policy", text, PolicyDocument.Kind.RESOURCE);
+    static void validatePolicy(Scope scope, @Nullable String text) {
+        if (text != null && !text.isEmpty()) {
+            try {
+                var _ = ResourcePolicies.validate(scope, text);
+            } catch (MalformedPolicyException malformed) {
+                throw INVALID_VALUE.apply("Invalid value for the parameter Policy. Reason: " + malformed.getMessage());
+            }
+        }
     }
 
     private static String redrivePolicy(JsonNode given) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue.
@@ -19,6 +20,16 @@ public record QueueRow(String engineName, Map<String, String> attributes, long m
 
     public QueueRow {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    public @Nullable String policy() {
+        return attributes.get("Policy");
+    }
+
+    QueueRow withPolicy(String text) {
+        var changed = new TreeMap<>(attributes);
+        changed.put("Policy", text);
+        return new QueueRow(engineName, changed, modifiedAtMillis, full);
     }
 
     public int number(String attribute) {

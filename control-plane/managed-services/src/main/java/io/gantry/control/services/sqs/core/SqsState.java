@@ -54,6 +54,7 @@ public final class SqsState {
     private SqsState() {}
 
     public static void declare(Schema.Builder schema) {
+        QUEUES.declarePolicy(schema, QueueRow::policy, QueueRow::withPolicy);
         QUEUES.declare(schema);
         RETIRED.declare(schema);
         STORES.declare(schema);

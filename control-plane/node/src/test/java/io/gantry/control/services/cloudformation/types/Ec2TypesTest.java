@@ -174,7 +174,7 @@ class Ec2TypesTest {
             """;
         stack.deploy(template.formatted(
                 "One",
-                "RouteTableIds: [!Ref A], PolicyDocument: {Statement: [{Sid: Mine}]}",
+                "RouteTableIds: [!Ref A], PolicyDocument: {Statement: [{Sid: Mine, Effect: Allow, Principal: '*', Action: '*', Resource: '*'}]}",
                 ", PrivateDnsEnabled: true"));
         assertThat(endpoint("S3").policyDocument()).contains("Mine");
         assertThat(endpoint("Ecr").privateDnsEnabled()).isTrue();

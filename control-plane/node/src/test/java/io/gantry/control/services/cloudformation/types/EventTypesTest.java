@@ -31,11 +31,13 @@ class EventTypesTest {
             """;
         stack.deploy(
                 template.formatted("old", ", DisplayName: Alerts", ", FilterPolicy: {level: [high]}")
-                        + "Policy: {Type: AWS::SNS::TopicPolicy, Properties: {Topics: [!Ref Topic], PolicyDocument: {Id: mine, Statement: []}}}");
+                        + "Policy: {Type: AWS::SNS::TopicPolicy, Properties: {Topics: [!Ref Topic], PolicyDocument: {Id: mine, Statement: {Effect: Allow, Principal: '*', Action: 'sns:Publish'}}}}");
         String topic = stack.id("Topic");
         assertThat(topicAttributes())
                 .containsEntry("DisplayName", "Alerts")
-                .containsEntry("Policy", "{\"Id\":\"mine\",\"Statement\":[]}");
+                .containsEntry(
+                        "Policy",
+                        "{\"Id\":\"mine\",\"Statement\":{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"sns:Publish\"}}");
         assertThat(sns.getSubscriptionAttributes(r -> r.subscriptionArn(stack.id("Separate")))
                         .attributes())
                 .containsEntry("FilterPolicy", "{\"level\":[\"high\"]}");
@@ -50,7 +52,7 @@ class EventTypesTest {
 
         stack.deploy(
                 template.formatted("new", ", TopicName: named", "")
-                        + "Inline: {Type: AWS::SNS::TopicInlinePolicy, Properties: {TopicArn: !Ref Topic, PolicyDocument: {Id: inline}}}");
+                        + "Inline: {Type: AWS::SNS::TopicInlinePolicy, Properties: {TopicArn: !Ref Topic, PolicyDocument: {Id: inline, Statement: {Effect: Allow, Principal: '*', Action: 'sns:Publish'}}}}");
         assertThat(topicAttributes().get("Policy")).contains("inline");
         assertThat(sns.listSubscriptions().subscriptions())
                 .allMatch(each -> each.topicArn().endsWith(":named"))

@@ -54,7 +54,7 @@ class MonitoringTypesTest {
                       LogGroupNames: [!Ref Group] #-
                   Policy:
                     Type: AWS::Logs::ResourcePolicy
-                    Properties: {PolicyName: events, PolicyDocument: '{"Statement":[]}'}
+                    Properties: {PolicyName: events, PolicyDocument: '{"Statement":{"Effect":"Allow","Principal":{"Service":"events.amazonaws.com"},"Action":"logs:*"}}'}
                 """;
         stacks.deploy("s", template).succeeded();
         assertThat(logs.describeLogGroups().logGroups().getFirst().retentionInDays())

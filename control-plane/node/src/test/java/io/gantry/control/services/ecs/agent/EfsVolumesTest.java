@@ -196,6 +196,29 @@ final class EfsVolumesTest implements Outbound {
     }
 
     @Test
+    void aDenyOfAForeignArnHoldsForAMount() {
+        connect(FileSystemKey.CAPABILITY);
+        efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet));
+        String foreign = "\"Resource\": \"arn:aws:elasticfilesystem:*:444455556666:file-system/*\"";
+        iam.putRolePolicy(r -> r.roleName("app").policyName("p").policyDocument(policy("Deny", "*", foreign)));
+        assertThat(failure(e -> e.authorizationConfig(a -> a.iam("ENABLED")))).contains("explicit deny");
+    }
+
+    @Test
+    void rootBecomesNobodyWithoutClientRootAccess() {
+        connect(FileSystemKey.CAPABILITY);
+        efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet));
+        assertThat(mount(_ -> {}).user()).isNull();
+
+        String anyone = "\"Principal\": \"*\"";
+        efs.putFileSystemPolicy(
+                r -> r.fileSystemId(id).policy(policy("Allow", "elasticfilesystem:ClientMount", anyone)));
+        assertThat(mount(_ -> {}).user()).isEqualTo(new FileSystemMount.PosixUser(65_534, 65_534, List.of()));
+        efs.putFileSystemPolicy(r -> r.fileSystemId(id).policy(policy("Allow", "elasticfilesystem:Client*", anyone)));
+        assertThat(mount(_ -> {}).user()).isNull();
+    }
+
+    @Test
     void aDirectoryThatARestoredStateLacksIsNamedWhileItIsReported() {
         String removed = efs.createFileSystem(r -> r.creationToken("removed")).fileSystemId();
         efs.deleteFileSystem(r -> r.fileSystemId(removed));

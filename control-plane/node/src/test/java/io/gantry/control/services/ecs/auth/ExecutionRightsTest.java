@@ -306,14 +306,18 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"444455556666, true", "777788889999, false"})
-    void aPolicyMatchesTheRepositoryOfAForeignImage(String account, boolean matches) {
+    @CsvSource({
+        "444455556666:repository/app, true",
+        "777788889999:repository/app, true",
+        "444455556666:repository/api, false"
+    })
+    void aPolicyMatchesTheRepositoryOfAForeignImage(String allowed, boolean matches) {
         node.client(EcrClient.builder()).createRepository(r -> r.repositoryName("app"));
         String role = iam.role(
                 "pull",
                 Iam.trust("Service", "ecs-tasks.amazonaws.com"),
                 allow("ecr:GetAuthorizationToken", "*"),
-                allow("ecr:*", "arn:aws:ecr:eu-west-1:%s:repository/app".formatted(account)));
+                allow("ecr:*", "arn:aws:ecr:eu-west-1:" + allowed));
         root.registerTaskDefinition(r -> r.family("moved")
                 .executionRoleArn(role)
                 .containerDefinitions(c -> c.name("main")

@@ -93,6 +93,36 @@ class TaskPrincipalsTest extends AgentFixture {
                 .startsWith("ECS was unable to assume the role 'arn:aws:iam::123456789012:role/app'");
     }
 
+    @ParameterizedTest
+    @CsvSource({"gone,", ",gone", "arn:aws:iam::999999999999:role/Gone,", ",arn:aws:iam::123456789012:role/team/gone"})
+    void aDeletedRoleStartsNoTask(String taskRole, String executionRole) {
+        iam.role("gone", TASKS);
+        iam.client().deleteRole(r -> r.roleName("gone"));
+        define(taskRole, executionRole);
+        String arn = run(root).arn();
+        assertThat(received).extracting(AcsTask::desiredStatus).containsExactly("STOPPED");
+        assertThat(root.describeTasks(r -> r.tasks(arn)).tasks().getFirst().stoppedReason())
+                .startsWith("ECS was unable to assume the role");
+    }
+
+    @Test
+    void aTaskLosesAllRightsWithItsRolesAndIsNotStopped() {
+        String role = iam.role("gone", TASKS);
+        define(role, role);
+        AcsTask task = run(root);
+        iam.client().deleteRole(r -> r.roleName("gone"));
+
+        assertThatThrownBy(() -> read(task, "any")).hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> ecs(keys(task.roleCredentials()))
+                        .getTaskProtection(r -> r.cluster("default").tasks(task.arn())))
+                .hasMessageContaining("not authorized");
+        assertThat(root.describeTasks(r -> r.tasks(task.arn()))
+                        .tasks()
+                        .getFirst()
+                        .desiredStatus())
+                .isEqualTo("RUNNING");
+    }
+
     @Test
     void aMissingTaskRoleMayProtectItsOwnTaskOnly() {
         define("missing", "missing");
@@ -151,7 +181,7 @@ class TaskPrincipalsTest extends AgentFixture {
         "444455556666:secret:db-*,      444455556666:secret:db,        true",
         "123456789012:secret:db-*,      444455556666:secret:db-AbCdEf, true",
         "444455556666:secret:api-*,     444455556666:secret:db-AbCdEf, false",
-        "777788889999:secret:db-AbCdEf, 444455556666:secret:db-AbCdEf, false",
+        "777788889999:secret:db-AbCdEf, 123456789012:secret:db,        true",
         "*:secret:*-public,             444455556666:secret:db-public, false",
         "444455556666:secret:db-reade*, 444455556666:secret:db-reade*, false"
     })

@@ -6,6 +6,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.FileSystemMount;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
@@ -18,6 +19,7 @@ import io.gantry.control.services.efs.auth.MountAuthorizer;
 import io.gantry.control.services.efs.auth.MountDeniedException;
 import java.util.HashMap;
 import java.util.Objects;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.EFSAuthorizationConfig;
 import software.amazon.awssdk.services.ecs.model.EFSAuthorizationConfigIAM;
 import software.amazon.awssdk.services.ecs.model.EFSTransitEncryption;
@@ -46,7 +48,7 @@ public final class EfsPayloads {
                 continue;
             }
             try {
-                resolved.put(volume.name(), AcsVolume.efs(volume.name(), authorize(root, state, task, row, efs)));
+                resolved.put(volume.name(), AcsVolume.efs(volume.name(), authorize(root, state, task, row, volume)));
             } catch (MountDeniedException denied) {
                 throw new MountDeniedException("ResourceInitializationError: cannot mount EFS volume %s: %s"
                         .formatted(volume.name(), denied.getMessage()));
@@ -59,9 +61,17 @@ public final class EfsPayloads {
                         .toList());
     }
 
-    private FileSystemMount authorize(
-            State root, ClusterState state, Task task, TaskDefinitionRow row, EFSVolumeConfiguration efs)
+    /** The image decides the user unless the definition gives a number. */
+    private static boolean mayUseAsRoot(ContainerDefinition container, Volume volume) {
+        boolean uses = !container.volumesFrom().isEmpty()
+                || container.mountPoints().stream()
+                        .anyMatch(point -> volume.name().equals(point.sourceVolume()));
+        return uses && !String.valueOf(container.user()).matches("0*[1-9]\\d*(:.*)?");
+    }
+
+    private FileSystemMount authorize(State root, ClusterState state, Task task, TaskDefinitionRow row, Volume volume)
             throws MountDeniedException {
+        EFSVolumeConfiguration efs = volume.efsVolumeConfiguration();
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         EFSAuthorizationConfig config = Objects.requireNonNullElse(
                 efs.authorizationConfig(), EFSAuthorizationConfig.builder().build());
@@ -74,12 +84,16 @@ public final class EfsPayloads {
                     .orElseThrow(() -> new MountDeniedException("IAM authorization requires a task role"));
         }
         String accessPoint = config.accessPointId();
-        return new MountAuthorizer(state.state(), realm.home())
+        return new MountAuthorizer(
+                        state.state(),
+                        realm.home(),
+                        account -> ForeignAccounts.isForeign(root, realm.account(), account))
                 .authorize(new MountAuthorizer.Request(
                         efs.fileSystemId(),
                         accessPoint == null || accessPoint.isEmpty() ? null : accessPoint,
                         FileSystemMount.parsePath(Objects.requireNonNullElse(efs.rootDirectory(), "")),
                         efs.transitEncryption() == EFSTransitEncryption.ENABLED,
+                        row.definition().containerDefinitions().stream().anyMatch(each -> mayUseAsRoot(each, volume)),
                         principal,
                         task.attachment() == null
                                 ? null

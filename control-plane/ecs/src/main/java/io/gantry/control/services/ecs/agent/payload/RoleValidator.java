@@ -12,7 +12,7 @@ public final class RoleValidator {
     private final boolean strict;
     private final TaskPrincipals principals = new TaskPrincipals();
 
-    /** With {@code strict}, a role that does not exist is an error. */
+    /** With {@code strict}, a role that never existed is an error. */
     public RoleValidator(Replica root, boolean strict) {
         this.root = root;
         this.strict = strict;

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
-import software.amazon.awssdk.services.sns.model.PublishResponse;
 
 /** Sends the pending actions of one account and region: events once, notifications at least once. */
 public final class ActionLoop {
@@ -95,15 +95,15 @@ public final class ActionLoop {
                 .message(AlarmMessages.notification(alarm, scope.region()))
                 .build();
         var service = new ServicePrincipal(SERVICE, alarm.arn(), scope.region().account());
-        String denial = TopicPolicies.denialOf(scope.state(), service, request.topicArn());
-        if (denial != null) {
-            return complete(scope, action, denial);
-        }
+
         String token = UUID.nameUUIDFromBytes(action.id().getBytes(StandardCharsets.UTF_8))
                 .toString();
-        return scope.node()
-                .calls()
-                .call(ROLES.ofAccount(scope.region()), request, PublishResponse.class, token)
+        NodeCalls calls = scope.node().calls();
+        CompletableFuture<SdkPojo> published =
+                TopicPolicies.toPublishUnderOwnPolicy(scope.state(), request.topicArn()) != null
+                        ? calls.callAs(service, scope.region().region(), request, token)
+                        : calls.call(ROLES.ofAccount(scope.region()), request, SdkPojo.class, token);
+        return published
                 .handle((_, failure) -> Optional.ofNullable(failure).map(NodeCalls::error))
                 .thenCompose(error -> error.filter(NodeCalls::isRetryable).isPresent()
                                 && now < alarm.status().sinceMillis() + MAX_RETRY_TIME.toMillis()
