@@ -145,6 +145,7 @@ credentials-file: /etc/gantry/credentials
 
 # Where the file system that all workers share is mounted, for EFS volumes; none if not set.
 # It counts as mounted while it has a file named .gantry-efs, which you create once.
+# A file named .gantry-efs-encrypted beside it declares that its disks and traffic are encrypted.
 #efs-dir: /mnt/efs
 
 # Where EBS volumes are kept; default: volumes in data-dir. Unless that is on XFS or Btrfs, a snapshot

@@ -74,6 +74,7 @@ final class CdkIT {
 
     @Test
     void anAppWithDefaultFlagsRunsItsImageAsset() throws Exception {
+        SharedInstallation.get().waive("efs-encryption");
         JsonNode outputs = cdk.deploy("--app", "node defaults.js");
         assertThat(get(outputs.path("Url").asString())).isEqualTo("from an asset");
         assertThat(aws(

@@ -206,6 +206,7 @@ final class CheckIT {
             }
             variables.add("zone = \"check.test\"");
         } else if (example.equals("services")) {
+            shared.waive("efs-encryption");
             shared.run(
                     REGION,
                     stack,

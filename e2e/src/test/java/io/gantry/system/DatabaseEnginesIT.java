@@ -173,6 +173,7 @@ final class DatabaseEnginesIT {
     @Test
     void terraformCreatesChangesAndDestroys(@TempDir Path directory) throws Exception {
         var db = new Databases("eu-south-2", "postgres", "mariadb", "valkey");
+        SharedInstallation.get().waive("volume-encryption");
         var terraform = new Terraform("../database-stack", 6, db.region, directory);
         terraform.apply();
         terraform.apply("-var=revision=2");

@@ -61,6 +61,7 @@ final class EfsIT {
         shared = SharedInstallation.get();
         ecs = shared.client(EcsClient.builder(), 1, REGION);
         efs = shared.client(EfsClient.builder(), 1, REGION);
+        shared.waive("efs-encryption");
         Path mountPoint = shared.gantry.home().resolve("data/efs");
         Path marker = mountPoint.resolve(".gantry-efs");
         awaitWorkersWithTheDirectory(true);

@@ -44,7 +44,7 @@ final class FunctionStacksIT {
     @Test
     void terraformCreatesChangesAndDestroysThem(@TempDir Path directory) throws Exception {
         var on = new Functions("ap-northeast-3", "nodejs:22", "postgres");
-        on.tools.shared.waive("dynamodb:SSESpecification.Enabled");
+        on.tools.shared.waive("dynamodb:SSESpecification.Enabled", "volume-encryption");
         var terraform = new Terraform("../function-stack", 6, on.tools.region, directory);
         for (int revision : List.of(1, 2)) {
             Files.write(

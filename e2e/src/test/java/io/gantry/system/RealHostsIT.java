@@ -219,6 +219,7 @@ final class RealHostsIT {
         machine.run("""
                 mkdir /mnt/efs; mount -t nfs4 %s:/srv/efs /mnt/efs
                 echo 'efs-dir: /mnt/efs' >>/etc/gantry/worker.yaml; systemctl restart gantry-worker""".formatted(server.address));
+        lan.run(Host.gantry("waivers", "add", "efs-encryption"));
         try {
             writeThroughAnAccessPoint(machine, instance);
             assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");

@@ -38,6 +38,7 @@ final class SecondAccountIT {
                         Api.WORKER_NAME + "=w1,gantry.fargate-pool.account." + TENANT + "=yes"));
         Databases.buildImages(gantry, "postgres", "valkey", "nodejs:24");
         run("up", "--nodes", "1", "--workers", "1", "--port", String.valueOf(PORT));
+        run("waivers", "add", "volume-encryption");
     }
 
     @AfterAll

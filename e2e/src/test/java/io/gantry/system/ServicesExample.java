@@ -49,6 +49,7 @@ final class ServicesExample {
     private final Terraform terraform;
 
     ServicesExample(int provider, Path parent) throws Exception {
+        shared.waive("efs-encryption");
         shared.run(REGION, parent, "cp", "-R", EXAMPLES.resolve("modules").toString(), ".");
         directory = Files.createDirectory(parent.resolve("services"));
         terraform = new Terraform(EXAMPLES.resolve("services").toString(), provider, REGION, directory);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,9 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 @TestMethodOrder(MethodOrderer.MethodName.class) // Keeps the strict tests together.
 @Execution(ExecutionMode.CONCURRENT)
 final class TerraformIT {
+    /** The stacks that ask for encryption, which a test machine need not have. */
+    private static final Map<String, String> WAIVERS = Map.of("ebs", "volume-encryption", "efs", "efs-encryption");
+
     static List<String> stacks() throws IOException {
         try (Stream<Path> stacks = Files.list(Path.of("src/test/terraform"))) {
             return stacks.map(path -> path.getFileName().toString()).sorted().toList();
@@ -41,6 +45,9 @@ final class TerraformIT {
     @MethodSource("stacks")
     @Tag("terraform6")
     void appliesAndDestroysWithProvider6(String stack, @TempDir Path directory) throws Exception {
+        if (WAIVERS.containsKey(stack)) {
+            SharedInstallation.get().waive(WAIVERS.get(stack));
+        }
         var terraform = new Terraform(stack, 6, "eu-central-1", directory);
         terraform.resolveS3Control();
         if (stack.equals("alarms")) {

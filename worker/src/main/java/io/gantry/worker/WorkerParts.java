@@ -10,7 +10,6 @@ import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
 import io.gantry.common.http.CaBundle;
 import io.gantry.common.http.SystemResolver;
-import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.ServiceConnectNamespace;
@@ -362,8 +361,7 @@ final class WorkerParts implements AutoCloseable {
                 host.update(message);
             }
         });
-        efs = new SharedDirectoryMonitor(
-                config.efs(), mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted), tasks::report);
+        efs = new SharedDirectoryMonitor(config.efs(), tasks::setCapability, tasks::report);
         tasks.sendDeletionsTo(efs::delete);
         efs.start();
     }

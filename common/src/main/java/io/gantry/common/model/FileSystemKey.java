@@ -10,6 +10,15 @@ public record FileSystemKey(String account, String region, String id) {
     /** The file that the operator creates in the shared directory; an unmounted one lacks it. */
     public static final String MARKER = ".gantry-efs";
 
+    /** The file with which the operator declares that the shared directory is encrypted, at rest and in transit. */
+    public static final String ENCRYPTED_MARKER = ".gantry-efs-encrypted";
+
+    /** The attribute of workers that see {@link #ENCRYPTED_MARKER}. */
+    public static final String ENCRYPTED = "gantry.capability.efs-encryption";
+
+    /** The attribute of workers that reach the shared directory through a network. */
+    public static final String REMOTE = "gantry.capability.efs-remote";
+
     private static final Pattern NAME = Pattern.compile("[^./\\x00][^/\\x00]*");
 
     public FileSystemKey {

@@ -200,10 +200,10 @@ public final class Modules implements Schema.Source {
                 new CodeDeployModule(node, ecs, authorizer(node)),
                 new ScalingModule(node, choices.scalingTiming()),
                 new StsModule(node, authorizer(node), choices.documents()),
-                new Ec2Module(node, new Ec2Instances()),
+                new Ec2Module(node, new Ec2Instances(), InstanceHosts::attributes),
                 new ElbModule(node, new InstancePorts(), dnsDomain),
                 new AcmModule(node, tls, choices.acme(), Modules::balancerAddresses),
-                new EfsModule(node),
+                new EfsModule(node, InstanceHosts::attributes),
                 new AutoScalingModule(
                         node,
                         choices.ecs().machines(),

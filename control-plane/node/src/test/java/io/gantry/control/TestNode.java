@@ -16,6 +16,7 @@ import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.log.LocalLog;
@@ -31,6 +32,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.live.LocalLiveStore;
+import io.gantry.control.metrics.HeadroomReport;
 import io.gantry.control.services.acm.acme.AcmeSettings;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
@@ -388,6 +390,16 @@ public final class TestNode {
                 .byName()
                 .get("waivers-add")
                 .answer(request);
+    }
+
+    /** Does what {@code gantry waivers remove} does. */
+    public void unwaive(String name) {
+        submit(Waivers.WAIVERS.deletion(name));
+    }
+
+    /** The warnings of {@code gantry status}. */
+    public List<String> warnings() {
+        return new HeadroomReport(context, logic.modules(), List::of).sharedWarnings();
     }
 
     /** The bytes of a snapshot of the current state. */

@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +22,31 @@ import org.jspecify.annotations.Nullable;
 public record SharedDirectory(@Nullable Path root) {
     public static final SharedDirectory NONE = new SharedDirectory(null);
 
+    private static final Set<String> LOCAL_TYPES =
+            Set.of("btrfs", "ext2", "ext3", "ext4", "f2fs", "overlay", "tmpfs", "xfs", "zfs");
+
     public boolean isMounted() {
         return root != null && Files.exists(root.resolve(FileSystemKey.MARKER));
+    }
+
+    /** The attributes that it gives a worker, in the order in which they are to be set. */
+    SequencedMap<String, Boolean> capabilities() {
+        boolean mounted = isMounted();
+        var all = new LinkedHashMap<String, Boolean>();
+        all.put(
+                FileSystemKey.ENCRYPTED,
+                root != null && mounted && Files.exists(root.resolve(FileSystemKey.ENCRYPTED_MARKER)));
+        all.put(FileSystemKey.REMOTE, mounted && !isLocal());
+        all.put(FileSystemKey.CAPABILITY, mounted);
+        return all;
+    }
+
+    private boolean isLocal() {
+        try {
+            return root != null && LOCAL_TYPES.contains(Files.getFileStore(root).type());
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     boolean isNfs() throws IOException {

@@ -4,12 +4,13 @@ import io.gantry.common.acs.AcsMessage.GantryFileSystemListMessage;
 import io.gantry.common.model.FileSystemKey;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,17 +25,19 @@ public final class SharedDirectoryMonitor implements AutoCloseable {
     private static final int MAX_PER_MESSAGE = 500;
 
     private final SharedDirectory shared;
-    private final Consumer<Boolean> mountChanged;
+    private final BiConsumer<String, Boolean> capabilityChanged;
     private final Consumer<GantryFileSystemListMessage> reports;
     private final ScheduledExecutorService checks = executor("efs-check");
     private final ScheduledExecutorService deletions = executor("efs-delete");
-    private @Nullable Boolean mounted;
+    private Map<String, Boolean> reported = Map.of();
 
     /** Threads start on first use, so a worker without the directory has none. */
     public SharedDirectoryMonitor(
-            SharedDirectory shared, Consumer<Boolean> mountChanged, Consumer<GantryFileSystemListMessage> reports) {
+            SharedDirectory shared,
+            BiConsumer<String, Boolean> capabilityChanged,
+            Consumer<GantryFileSystemListMessage> reports) {
         this.shared = shared;
-        this.mountChanged = mountChanged;
+        this.capabilityChanged = capabilityChanged;
         this.reports = reports;
     }
 
@@ -63,17 +66,17 @@ public final class SharedDirectoryMonitor implements AutoCloseable {
     }
 
     private void check() {
-        Boolean now = shared.isMounted();
-        if (!now.equals(mounted)) {
-            mounted = now;
-            if (!now) {
+        Map<String, Boolean> now = shared.capabilities();
+        if (!now.equals(reported)) {
+            reported = now;
+            if (!now.getOrDefault(FileSystemKey.CAPABILITY, false)) {
                 log.atWarn()
                         .addKeyValue("path", shared.root())
                         .log("efs-dir has no file "
                                 + FileSystemKey.MARKER
                                 + ", so it counts as not mounted and the worker gets no tasks with EFS volumes");
             }
-            mountChanged.accept(now);
+            now.forEach(capabilityChanged);
         }
     }
 

@@ -52,6 +52,18 @@ final class EfsMountsTest {
         mounts.unmountUnknown(List::of);
     }
 
+    @Test
+    void theDirectoryCountsAsEncryptedWhileItHasBothMarkers() throws IOException {
+        String declared = "gantry.capability.efs-encryption";
+        assertThat(shared.capabilities()).containsEntry(declared, false).containsEntry("gantry.capability.efs", true);
+
+        Files.createFile(directory.resolve(".gantry-efs-encrypted"));
+        assertThat(shared.capabilities()).containsEntry(declared, true);
+
+        Files.delete(directory.resolve(".gantry-efs"));
+        assertThat(shared.capabilities()).doesNotContainValue(true);
+    }
+
     private static AcsTask task(String id, Creation creation, String... path) {
         return AcsTask.run("arn:aws:ecs:us-east-1:111:task/c/" + id, "f", "1")
                 .volumes(List.of(AcsVolume.efs("data", new FileSystemMount(KEY, List.of(path), creation, false, null))))

@@ -6,6 +6,7 @@ import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiCatalog;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.aws.core.Waivers.WaivedMember;
 import io.gantry.control.kernel.resource.Resource;
@@ -114,14 +115,20 @@ public record WaiverCalls(NodeContext node, ApiCatalog catalog, List<ServiceModu
     }
 
     private Stream<String> relyingOn(String name, State region) {
-        return Stream.concat(
-                Waivers.MEMBERS
-                        .list(region, "")
-                        .map(Resource::model)
-                        .filter(member -> member.waiver().equals(name))
-                        .map(WaivedMember::arn)
-                        .filter(arn -> exists(arn, region)),
-                modules.stream().flatMap(module -> module.relyingOn(name, region)));
+        State root = node.replica().state();
+        return Stream.of(
+                        Stream.of(EncryptionWaiver.values())
+                                .filter(kind -> kind.id().equals(name))
+                                .flatMap(kind ->
+                                        modules.stream().flatMap(module -> module.unencrypted(kind, root, region))),
+                        Waivers.MEMBERS
+                                .list(region, "")
+                                .map(Resource::model)
+                                .filter(member -> member.waiver().equals(name))
+                                .map(WaivedMember::arn)
+                                .filter(arn -> exists(arn, region)),
+                        modules.stream().flatMap(module -> module.relyingOn(name, region)))
+                .flatMap(each -> each);
     }
 
     /** A resource can end without a call that names it, for example with its parent. */

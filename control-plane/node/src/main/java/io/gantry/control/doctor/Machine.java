@@ -54,6 +54,10 @@ public record Machine(String id, String label, String host, int port, CheckRepor
             case EPHEMERAL_STORAGE -> "a container engine on the same machine";
             case TRAFFIC_ENCRYPTION -> "wireguard-tools and a kernel with WireGuard and IPv6";
         };
+        if (guarantee == HostGuarantee.VOLUME_ENCRYPTION) {
+            return "restart the worker as root, with %s; until then it gets no new encrypted volume, unless %s is waived"
+                    .formatted(needed, guarantee.id());
+        }
         return "restart the worker as root, with %s; to keep tasks that ask for it off such workers, add %s to the nodes' %s"
                 .formatted(needed, guarantee.id(), HostGuarantee.SETTING);
     }

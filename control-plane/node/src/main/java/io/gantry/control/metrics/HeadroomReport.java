@@ -7,7 +7,9 @@ import io.gantry.control.aws.Headroom.Unit;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.content.ContentLimits;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.aws.core.UnknownBlobs;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Quotas;
@@ -58,6 +60,7 @@ public record HeadroomReport(NodeContext node, List<ServiceModule> modules, Supp
         return Stream.of(
                         objectStore(),
                         unknownBlobs(root),
+                        Stream.of(EncryptionWaiver.values()).flatMap(kind -> unencrypted(kind, root)),
                         Quotas.usageOfInstallation(root).map(HeadroomReport::quota),
                         root.everywhere()
                                 .flatMap(region -> Quotas.usageOfRegion(region)
@@ -82,6 +85,27 @@ public record HeadroomReport(NodeContext node, List<ServiceModule> modules, Supp
                         "",
                         "%d blobs (%s) are kept. Save them with \"gantry backup export-unknown FILE\", or delete them with \"gantry backup discard-unknown\"."
                                 .formatted(blobs.count(), Sizes.format(blobs.bytes()))));
+    }
+
+    /** Once it is waived, the same resources are listed with the waiver. */
+    private Stream<Headroom> unencrypted(EncryptionWaiver kind, State root) {
+        if (root.realm() == null || kind.isIn(root)) {
+            return Stream.empty();
+        }
+        List<String> arns = root.everywhere()
+                .flatMap(region -> modules.stream().flatMap(module -> module.unencrypted(kind, root, region)))
+                .toList();
+        if (arns.isEmpty()) {
+            return Stream.empty();
+        }
+        String remedy = "this affects %s%s. They stay in use, but new ones are rejected. %s %s"
+                .formatted(
+                        String.join(", ", arns.subList(0, Math.min(arns.size(), MAX_PER_KIND))),
+                        arns.size() > MAX_PER_KIND ? " and %d more".formatted(arns.size() - MAX_PER_KIND) : "",
+                        kind.remedy(),
+                        Waivers.advice(kind.id()));
+        var type = new Headroom.Kind("unencrypted", Headroom.Unit.UNENCRYPTED, "data that asks for", remedy);
+        return Stream.of(new Headroom(type, kind.id(), null, 0, 1));
     }
 
     private static Headroom quota(Quotas.Usage usage) {

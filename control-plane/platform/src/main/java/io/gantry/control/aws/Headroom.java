@@ -35,7 +35,9 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
         /** A setting that the operator can remove. */
         OBSOLETE,
         /** Data that a restored or recovered state lacks. */
-        UNKNOWN
+        UNKNOWN,
+        /** Data that asks for encryption and is stored without it. */
+        UNENCRYPTED
     }
 
     /**
@@ -104,6 +106,7 @@ public record Headroom(Kind kind, String name, @Nullable AccountRegion region, l
             case COUNT -> "has room for " + remaining + " more";
             case UNKNOWN -> "has data that the restored control plane does not know";
             case DENIED -> "lacks a permission";
+            case UNENCRYPTED -> "is stored unencrypted";
             case OBSOLETE -> "is no longer needed";
             case SECONDS ->
                 remaining == 0 ? "has expired" : days < 2 ? "expires within 2 days" : "expires in " + days + " days";

@@ -1,5 +1,7 @@
 package io.gantry.control.services.sqs;
 
+import io.gantry.common.check.Check;
+import io.gantry.common.model.Arn;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Violations;
 import io.gantry.control.aws.AwsErrors;
@@ -8,6 +10,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -24,6 +27,7 @@ import io.gantry.control.services.sqs.controller.QueueMonitor;
 import io.gantry.control.services.sqs.controller.QueueRecovery;
 import io.gantry.control.services.sqs.controller.StoreController;
 import io.gantry.control.services.sqs.core.MessageStore;
+import io.gantry.control.services.sqs.core.QueueEncryption;
 import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.sqs.core.StoreLifecycle;
 import io.gantry.control.services.sqs.core.UnknownQueues;
@@ -43,6 +47,7 @@ public final class SqsModule implements ServiceModule {
     private final Queues queues;
     private final EngineSettings settings;
     private final ImportStatus imports;
+    private final QueueEncryption encryption;
     private final Map<AccountRegion, QueueMonitor.Usage> usage = new ConcurrentHashMap<>();
 
     public SqsModule(NodeContext node, TaskCommands tasks, EngineSettings settings) {
@@ -50,6 +55,7 @@ public final class SqsModule implements ServiceModule {
         this.settings = settings;
         imports = new ImportStatus(node, settings.queues() != null);
         queues = new Queues(node, tasks, settings);
+        encryption = new QueueEncryption(settings.queueDatabase() != null);
     }
 
     @Override
@@ -58,7 +64,7 @@ public final class SqsModule implements ServiceModule {
                 node,
                 Api.any("sqs", "AmazonSQS", "2012-11-05", "http://queue.amazonaws.com/doc/2012-11-05/")
                         .violations(found -> AwsErrors.of("MissingParameter", Violations.sentence(found))));
-        new QueueApi(queues).declare(service);
+        new QueueApi(queues, encryption).declare(service);
         new MessageApi(queues).declare(service);
         new MoveTaskApi(queues).declare(service);
         return List.of(service);
@@ -90,6 +96,18 @@ public final class SqsModule implements ServiceModule {
         return Stream.concat(
                 root.everywhere().flatMap(region -> Stream.concat(missingCopy(region), unknownQueues(region))),
                 imports.sharedWarnings(root));
+    }
+
+    @Override
+    public Stream<String> unencrypted(EncryptionWaiver kind, State root, State region) {
+        if (kind != EncryptionWaiver.VOLUMES || !encryption.isMissing(region)) {
+            return Stream.empty();
+        }
+        AccountRegion owner = Check.present(region.realm(), "realm").home();
+        return SqsState.QUEUES
+                .list(region, "")
+                .filter(row -> QueueEncryption.isClaimed(encryption.shown(region, row.model())))
+                .map(row -> new Arn("sqs", owner.region(), owner.account(), row.id()).toString());
     }
 
     private static Stream<Headroom> unknownQueues(State region) {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ebs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.VolumePassphrase;
@@ -10,8 +11,12 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.HashMap;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.ServiceEvent;
+import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 class VolumeEncryptionTest extends EbsFixture {
@@ -57,6 +62,100 @@ class VolumeEncryptionTest extends EbsFixture {
         assertThat(worker.desired.jobs().getFirst().passphrase()).isEqualTo(passphrase);
     }
 
+    private void createKeptVolume() {
+        ecs.createService(r -> r.serviceName("db")
+                .taskDefinition("db")
+                .desiredCount(1)
+                .tags(Tag.builder().key("gantry:volume").value("keep").build())
+                .volumeConfigurations(ServiceVolumeConfiguration.builder()
+                        .name("data")
+                        .managedEBSVolume(v -> v.roleArn(ROLE).sizeInGiB(1).encrypted(true))
+                        .build()));
+        pass(45);
+    }
+
+    private void drain(FakeVolumeWorker worker) {
+        ecs.updateContainerInstancesState(
+                r -> r.containerInstances(worker.id.toString()).status("DRAINING"));
+        pass(90);
+    }
+
+    private List<String> events() {
+        return ecs.describeServices(r -> r.services("db")).services().getFirst().events().stream()
+                .map(ServiceEvent::message)
+                .toList();
+    }
+
+    @Test
+    void aRequestIsRejectedIfNoWorkerEncrypts() {
+        String source = ec2.createVolume(
+                        r -> r.availabilityZone("us-east-1a").size(1).encrypted(true))
+                .volumeId();
+        String snapshot = snapshot(source).snapshotId();
+        worker(10);
+
+        assertThat(List.<ThrowingCallable>of(
+                        () -> ec2.createVolume(
+                                r -> r.availabilityZone("us-east-1a").size(1).encrypted(true)),
+                        () -> ec2.createVolume(
+                                r -> r.availabilityZone("us-east-1a").snapshotId(snapshot)),
+                        () -> run(1, volume -> volume.sizeInGiB(1).encrypted(true)),
+                        () -> run(1, volume -> volume.snapshotId(snapshot)),
+                        this::createKeptVolume))
+                .allSatisfy(call -> assertThatThrownBy(call)
+                        .hasMessageContainingAll("dm-crypt", "gantry waivers add volume-encryption"));
+        assertThat(run(1, volume -> volume.sizeInGiB(1)).tasks()).hasSize(1);
+    }
+
+    @Test
+    void anEncryptedVolumeMovesOnlyToAWorkerThatEncrypts() {
+        var plain = worker(10);
+        var first = new FakeVolumeWorker(node, site, 10, CAPABILITY);
+        createKeptVolume();
+
+        drain(first);
+        assertThat(first.running()).hasSize(1);
+        assertThat(events()).anyMatch(event -> event.contains("gantry waivers add volume-encryption"));
+        var second = new FakeVolumeWorker(node, site, 10, CAPABILITY);
+        pass(90);
+
+        assertThat(second.disk.values()).containsExactly("xx");
+        assertThat(plain.disk).isEmpty();
+        assertThat(node.warnings()).isEmpty();
+    }
+
+    @Test
+    void aServiceFromBeforeTheFirstWorkerWaitsUntilItIsWaived() {
+        createKeptVolume();
+        var plain = worker(10);
+        pass(45);
+        assertThat(plain.disk).isEmpty();
+        assertThat(events()).anyMatch(event -> event.contains("gantry waivers add volume-encryption"));
+
+        node.waive("volume-encryption");
+        pass(10);
+
+        assertThat(plain.running()).hasSize(1);
+    }
+
+    @Test
+    void aVolumeThatIsPlainTextAlreadyIsReportedAndStillMoves() {
+        node.waive("volume-encryption");
+        var first = worker(10);
+        createKeptVolume();
+        assertThat(node.warnings()).isEmpty();
+        node.unwaive("volume-encryption");
+        var second = worker(10);
+
+        drain(first);
+
+        assertThat(second.disk.values()).containsExactly("xx");
+        assertThat(node.warnings())
+                .singleElement()
+                .asString()
+                .contains("stored unencrypted", ":volume/" + onlyVolume().volumeId());
+    }
+
     @Test
     void aVolumeThatIsNotEncryptedHasNoPassphrase() {
         var worker = new FakeVolumeWorker(node, site, 10, CAPABILITY);
@@ -69,6 +168,7 @@ class VolumeEncryptionTest extends EbsFixture {
 
     @Test
     void aVolumeThatWasStoredUnencryptedIsReportedAfterItsWorkerGainsTheCapability() {
+        node.waive("volume-encryption");
         var worker = worker(10);
         Task task =
                 run(1, volume -> volume.sizeInGiB(1).encrypted(true)).tasks().getFirst();

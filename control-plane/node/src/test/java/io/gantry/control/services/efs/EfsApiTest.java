@@ -20,10 +20,15 @@ final class EfsApiTest {
     private final TestNode node = new TestNode();
     private final EfsClient efs = node.client(EfsClient.builder());
     private final Ec2Client ec2 = node.client(Ec2Client.builder());
-    private final String id = efs.createFileSystem(r -> r.creationToken("data")
-                    .encrypted(true)
-                    .tags(t -> t.key("Name").value("shop")))
-            .fileSystemId();
+    private final String id;
+
+    EfsApiTest() {
+        node.waive("efs-encryption");
+        id = efs.createFileSystem(r -> r.creationToken("data")
+                        .encrypted(true)
+                        .tags(t -> t.key("Name").value("shop")))
+                .fileSystemId();
+    }
 
     private static void rejected(int status, String code, ThrowingCallable call) {
         assertThatThrownBy(call)

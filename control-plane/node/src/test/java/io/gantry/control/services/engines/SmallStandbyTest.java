@@ -77,6 +77,13 @@ final class SmallStandbyTest {
         }
     }
 
+    private FakeVolumeWorker addEncryptingWorker() {
+        addWorkers(1, 100);
+        node.submit(new InstanceCommand.PutAttributes(List.of(new InstanceCommand.NamedAttribute(
+                workers.getLast().id, "gantry.capability.volume-encryption", "true"))));
+        return workers.getLast();
+    }
+
     private CompletableFuture<Report> probe(
             AccountRegion region, Task task, ProbeTransport.Update update, Duration timeout) {
         if (!ClusterState.of(node.log.state()).workers().get(task.worker()).connected()
@@ -142,6 +149,45 @@ final class SmallStandbyTest {
 
     private int snapshots() {
         return rds.describeDBSnapshots().dbSnapshots().size();
+    }
+
+    @Test
+    void bothCopiesOfAnEncryptedDatabaseAreOnWorkersThatEncrypt() {
+        addWorkers(2, 100);
+        assertThatThrownBy(() -> create(r -> r.storageEncrypted(true).kmsKeyId("alias/mine")))
+                .hasMessageContaining("gantry waivers add volume-encryption rds:KmsKeyId");
+        FakeVolumeWorker first = addEncryptingWorker();
+        assertThatThrownBy(() -> create(r -> r.storageEncrypted(true).multiAZ(true)))
+                .hasMessageContainingAll("two workers", "gantry waivers add volume-encryption");
+
+        create(r -> r.storageEncrypted(true));
+        FakeVolumeWorker second = addEncryptingWorker();
+        pass(45);
+
+        assertThat(workerOf(server().primary())).isSameAs(first);
+        assertThat(workerOf(server().standby())).isSameAs(second);
+        assertThat(workers.subList(0, 2)).allMatch(each -> each.disk.isEmpty());
+    }
+
+    @Test
+    void aDatabaseThatIsPlainTextAlreadyIsReportedAndGetsAStandby() {
+        addWorkers(1, 100);
+        node.waive("volume-encryption");
+        create(r -> r.storageEncrypted(true));
+        rds.createDBSnapshot(r -> r.dbInstanceIdentifier("shop").dbSnapshotIdentifier("manual"));
+        node.unwaive("volume-encryption");
+
+        addWorkers(1, 100);
+        pass(45);
+
+        assertThat(workerOf(server().standby())).isSameAs(workers.getLast());
+        assertThat(node.warnings())
+                .anyMatch(line -> line.contains("stored unencrypted")
+                        && line.contains(database().dbInstanceArn()));
+        assertThatThrownBy(() -> rds.restoreDBInstanceFromDBSnapshot(r -> r.dbInstanceIdentifier("copy")
+                        .dbSnapshotIdentifier("manual")
+                        .publiclyAccessible(false)))
+                .hasMessageContaining("gantry waivers add volume-encryption");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.gantry.control.aws.api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.core.Content;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
 import java.util.List;
@@ -55,6 +56,11 @@ public interface ServiceModule {
 
     /** The same for what only this node knows. */
     default Stream<Headroom> ownHeadroom() {
+        return Stream.empty();
+    }
+
+    /** The ARNs of the resources in one account and region that ask for encryption and are stored without it. */
+    default Stream<String> unencrypted(EncryptionWaiver kind, State root, State region) {
         return Stream.empty();
     }
 

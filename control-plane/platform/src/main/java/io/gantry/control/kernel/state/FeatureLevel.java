@@ -136,7 +136,9 @@ public enum FeatureLevel {
         /** A quota admits the rows that record a deletion. */
         TOMBSTONES_ABOVE_QUOTA(V5),
         /** A deleted role is recorded, and policies follow a user or role that is deleted or moved. */
-        PRINCIPAL_TRACKING(V5);
+        PRINCIPAL_TRACKING(V5),
+        /** A volume that must be encrypted gets no copy on a worker that cannot encrypt it. */
+        REQUIRED_VOLUME_ENCRYPTION(V5);
 
         private final FeatureLevel since;
 

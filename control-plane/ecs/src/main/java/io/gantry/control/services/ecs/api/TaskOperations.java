@@ -5,7 +5,10 @@ import static io.gantry.control.services.ecs.api.EcsResource.DAEMON_TASK_DEFINIT
 import static io.gantry.control.services.ecs.api.EcsResource.TASK;
 import static io.gantry.control.services.ecs.api.EcsResource.TASK_DEFINITION;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.core.EncryptionWaiver;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ecs.api.daemon.DaemonTaskDefinitions;
 import io.gantry.control.services.ecs.api.definition.TaskDefinitions;
 import io.gantry.control.services.ecs.api.task.DescribeTasks;
@@ -13,6 +16,8 @@ import io.gantry.control.services.ecs.api.task.ListTasks;
 import io.gantry.control.services.ecs.api.task.TaskProtection;
 import io.gantry.control.services.ecs.api.task.Tasks;
 import io.gantry.control.services.ecs.core.gate.ActionClass;
+import io.gantry.control.services.ecs.core.volume.InstanceHosts;
+import io.gantry.control.services.efs.core.SharedDirectoryEncryption;
 import io.gantry.control.services.kms.api.KeyMembers;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.DeleteDaemonTaskDefinitionRequest;
@@ -39,6 +44,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionRequest;
  */
 final class TaskOperations {
     private static final String LAUNCH_TYPES = "`EC2`, `FARGATE`, `EXTERNAL`";
+    private static final String TRANSIT_ENCRYPTION = "volumes.efsVolumeConfiguration.transitEncryption";
 
     private TaskOperations() {}
 
@@ -65,6 +71,15 @@ final class TaskOperations {
                 .restricts("containerDefinitions.resourceRequirements.type", "`GPU`")
                 .restricts("requiresCompatibilities", LAUNCH_TYPES)
                 .restricts("runtimePlatform.operatingSystemFamily", "`LINUX`")
+                .rejectsIf(
+                        TRANSIT_ENCRYPTION,
+                        "where the shared directory is local or encrypted",
+                        EncryptionWaiver.FILE_SYSTEMS.id(),
+                        (scope, request) -> RequestMembers.texts(request, TRANSIT_ENCRYPTION)
+                                        .contains("ENABLED")
+                                ? new SharedDirectoryEncryption(InstanceHosts.attributes(scope.root(), scope.state()))
+                                        .violationInTransit()
+                                : null)
                 .withoutEffectBecause(
                         "encryption in transit is that of the shared file system",
                         "volumes.efsVolumeConfiguration.transitEncryptionPort");
@@ -141,6 +156,17 @@ final class TaskOperations {
         Stream.of("volumeType", "volumeInitializationRate", "iops", "throughput")
                 .forEach(member -> operation.withoutEffect(volume + member));
         return KeyMembers.onlyManaged(operation, volume + "kmsKeyId")
+                .rejectsIf(
+                        volume + "encrypted",
+                        VolumeEncryption.ACCEPTED,
+                        EncryptionWaiver.VOLUMES.id(),
+                        (scope, request) -> VolumeEncryption.isRequested(
+                                        scope.state(),
+                                        RequestMembers.values(request, volume + "encrypted")
+                                                .contains(true),
+                                        RequestMembers.text(request, volume + "snapshotId"))
+                                ? VolumeEncryption.violation(InstanceHosts.attributes(scope.root(), scope.state()))
+                                : null)
                 .restricts(volume + "filesystemType", "`ext3`, `ext4`, `xfs`");
     }
 }

@@ -7,9 +7,12 @@ import static io.gantry.control.services.ec2.api.Ec2Resources.VOLUME;
 import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 
 import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.WorkerAttributes;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ec2.core.Zones;
@@ -65,7 +68,7 @@ final class EbsVolumes {
 
     private EbsVolumes() {}
 
-    static void serve(Ec2Operations ec2, AvailabilityZones zones) {
+    static void serve(Ec2Operations ec2, AvailabilityZones zones, WorkerAttributes workers) {
         var create = ec2.creates(
                         CreateVolumeRequest.class,
                         "AvailabilityZone AvailabilityZoneId Encrypted Iops KmsKeyId Size SnapshotId Throughput VolumeType VolumeInitializationRate",
@@ -80,7 +83,17 @@ final class EbsVolumes {
                         "Throughput",
                         "VolumeType",
                         "VolumeInitializationRate");
-        KeyMembers.onlyManaged(create, "KmsKeyId");
+        KeyMembers.onlyManaged(create, "KmsKeyId")
+                .rejectsIf(
+                        "Encrypted",
+                        VolumeEncryption.ACCEPTED,
+                        EncryptionWaiver.VOLUMES.id(),
+                        (scope, request) -> VolumeEncryption.isRequested(
+                                        scope.state(),
+                                        Boolean.TRUE.equals(request.encrypted()),
+                                        Objects.toString(request.snapshotId(), ""))
+                                ? VolumeEncryption.violation(workers.of(scope.root(), scope.state()))
+                                : null);
         ec2.writes(
                         DeleteVolumeRequest.class,
                         "VolumeId!",

@@ -5,6 +5,7 @@ import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.WorkerAttributes;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.aws.api.ServiceApi;
@@ -38,7 +39,7 @@ public final class Ec2Operations {
     }
 
     /** Declares all of EC2. */
-    public static void declare(ServiceApi service, InstanceSource source) {
+    public static void declare(ServiceApi service, InstanceSource source, WorkerAttributes workers) {
         var ec2 = new Ec2Operations(service);
         var zones = new AvailabilityZones(source);
         zones.serve(ec2);
@@ -57,7 +58,7 @@ public final class Ec2Operations {
         NetworkInterfaces.serve(ec2, source);
         LaunchTemplates.serve(ec2);
         InstanceTypeReads.serve(ec2);
-        EbsVolumes.serve(ec2, zones);
+        EbsVolumes.serve(ec2, zones, workers);
         EbsSnapshots.serve(ec2);
         Regions.serve(ec2);
         Images.serve(ec2);

@@ -11,11 +11,14 @@ import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.SdkTags;
+import io.gantry.control.aws.WorkerAttributes;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Zones;
 import io.gantry.control.services.efs.core.EfsState;
 import io.gantry.control.services.efs.core.FileSystemDeletions;
+import io.gantry.control.services.efs.core.SharedDirectoryEncryption;
 import io.gantry.control.services.efs.core.StoredFileSystem;
 import io.gantry.control.services.kms.api.KeyMembers;
 import java.time.Instant;
@@ -44,11 +47,19 @@ import software.amazon.awssdk.services.efs.model.UpdateFileSystemResponse;
 public final class FileSystemApi {
     private FileSystemApi() {}
 
-    public static void declare(ServiceApi service) {
+    public static void declare(ServiceApi service, WorkerAttributes workers) {
         KeyMembers.onlyManaged(service.write(CreateFileSystemRequest.class, FileSystemApi::create), "KmsKeyId")
                 .creates(FILE_SYSTEM)
                 .condition("elasticfilesystem:Encrypted", request -> Boolean.TRUE.equals(request.encrypted()))
-                .withoutEffect("Encrypted", "PerformanceMode")
+                .rejectsIf(
+                        "Encrypted",
+                        SharedDirectoryEncryption.ACCEPTED,
+                        EncryptionWaiver.FILE_SYSTEMS.id(),
+                        (scope, request) -> Boolean.TRUE.equals(request.encrypted())
+                                ? new SharedDirectoryEncryption(workers.of(scope.root(), scope.state()))
+                                        .violationAtRest()
+                                : null)
+                .withoutEffect("PerformanceMode")
                 .withoutEffect("ThroughputMode", "ProvisionedThroughputInMibps");
         service.read(DescribeFileSystemsRequest.class, FileSystemApi::list).on(FILE_SYSTEM);
         service.write(UpdateFileSystemRequest.class, FileSystemApi::update)

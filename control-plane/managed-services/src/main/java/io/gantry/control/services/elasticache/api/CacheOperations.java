@@ -114,7 +114,11 @@ public final class CacheOperations {
         var group = GROUPS.resource();
         String modes = "ClusterMode=disabled TransitEncryptionMode=required";
         configures(
-                KeyMembers.onlyManaged(service.write(CreateReplicationGroupRequest.class, api::create), "KmsKeyId")
+                KeyMembers.onlyManaged(
+                                ServerRequests.encryptedBy(
+                                        service.write(CreateReplicationGroupRequest.class, api::create),
+                                        "AtRestEncryptionEnabled"),
+                                "KmsKeyId")
                         .creates(group),
                 modes + " NumNodeGroups=1 NetworkType=ipv4");
         configures(

@@ -195,11 +195,14 @@ record ReplicaApi(NodeTls tls) {
             return row;
         }
         boolean wasSeparate = cache.nodes() != null && cache.nodes().separate();
+        boolean encrypts = ServerRequests.needsEncryption(
+                context, cache.serverId(), cache.settings().atRestEncryptionEnabled());
         if (multiAz && !wasSeparate) {
             ServerRequests.requireWorkers(context, 2, false);
+            ServerRequests.requireEncryption(context, cache.serverId(), encrypts, 2);
         }
-        return row.withModel(cache.with(
-                new ServerSpec.Nodes(numbers, automatic, multiAz || ServerRequests.ableWorkers(context) > 1)));
+        return row.withModel(cache.with(new ServerSpec.Nodes(
+                numbers, automatic, multiAz || ServerRequests.ableWorkers(context, encrypts) > 1)));
     }
 
     private static Command addCluster(

@@ -6,10 +6,13 @@ import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.MemberRules;
 import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.core.EncryptionWaiver;
+import io.gantry.control.aws.core.Waivers;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -17,6 +20,7 @@ import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.elb.core.BalancerAddresses;
 import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.engines.core.Passwords;
@@ -134,7 +138,7 @@ public final class ServerRequests {
             return;
         }
         RowKind.COMBINATION.unless(
-                ableWorkers(context) >= copies,
+                ableWorkers(context, false) >= copies,
                 (copies > 1 ? "MultiAZ needs two workers" : "This needs a worker")
                         + " with EBS volumes and enforced awsvpc, which need root and a container engine.");
         RowKind.COMBINATION.unless(
@@ -142,10 +146,43 @@ public final class ServerRequests {
                 "PubliclyAccessible needs a worker with a balancer-range. Set it to false.");
     }
 
+    /** Declares the member with which a request asks for encrypted storage. */
+    public static <Q extends SdkPojo> Operation<Q> encryptedBy(Operation<Q> operation, String member) {
+        return operation.rejectsIf(
+                member,
+                VolumeEncryption.ACCEPTED,
+                EncryptionWaiver.VOLUMES.id(),
+                (scope, request) -> RequestMembers.values(request, member).contains(true)
+                        ? VolumeEncryption.violation(InstanceHosts.attributes(scope.root(), scope.state()))
+                        : null);
+    }
+
+    /** Whether the copies of a server must be encrypted, given its setting. */
+    public static boolean needsEncryption(RequestContext context, String serverId, boolean encrypted) {
+        return encrypted
+                && !EncryptionWaiver.VOLUMES.isIn(context.state())
+                && !VolumeEncryption.isMissing(
+                        ServerCopy.primaryOf(context.state(), serverId).volume());
+    }
+
+    /** Rejects an encrypted server that has more copies, each on a worker of its own, than the workers can encrypt. */
+    public static void requireEncryption(RequestContext context, String serverId, boolean encrypted, int copies) {
+        RowKind.COMBINATION.unless(
+                !needsEncryption(context, serverId, encrypted)
+                        || workers(context).findAny().isEmpty()
+                        || ableWorkers(context, true) >= copies,
+                "The data is to be encrypted, and needs %s that can encrypt volumes. %s %s"
+                        .formatted(
+                                copies > 1 ? "two workers" : "a worker",
+                                EncryptionWaiver.VOLUMES.remedy(),
+                                Waivers.advice(EncryptionWaiver.VOLUMES.id())));
+    }
+
     /** The number of workers that can run a server. */
-    public static long ableWorkers(RequestContext context) {
+    public static long ableWorkers(RequestContext context, boolean encrypting) {
         return workers(context)
                 .filter(ServerCopy::canRunOn)
+                .filter(worker -> !encrypting || VolumeEncryption.isSupported(worker.attributes()))
                 .map(Worker::id)
                 .distinct()
                 .count();

@@ -179,7 +179,8 @@ public final class CacheFailover {
         long connectedByMillis = own != null && own.lost() && mayHaveData
                 ? Math.max(own.lostAtMillis(), nowMillis - RETURN_WAIT_MILLIS)
                 : Long.MAX_VALUE;
-        return ServerCopy.candidates(view.state())
+        return view.primary()
+                .candidates()
                 .anyMatch(worker -> worker.connected() && worker.connectedAtMillis() <= connectedByMillis);
     }
 

@@ -11,6 +11,7 @@ import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.UnknownCopies;
 import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -46,14 +47,40 @@ public record ServerCopy(State state, String serverId, int number) {
                 && "enforced".equals(worker.attributes().get(VpcNetwork.MODE_ATTRIBUTE));
     }
 
-    /** The workers that take new members, also those that are not connected. */
-    static Stream<Worker> candidates(State state) {
+    /** The workers that take new members of its server, also those that are not connected. */
+    Stream<Worker> candidates() {
+        boolean encrypts = needsEncryption();
         return ClusterState.of(state)
                 .workers()
                 .values()
                 .filter(worker -> worker.status() == Worker.Status.ACTIVE
                         && FargatePool.contains(state, worker)
-                        && canRunOn(worker));
+                        && canRunOn(worker)
+                        && (!encrypts
+                                || VolumeEncryption.isSupported(worker.attributes())
+                                || all(state, serverId).anyMatch(member -> member.isOn(worker))));
+    }
+
+    private boolean isOn(Worker worker) {
+        Worker own = worker();
+        return own != null && own.id().equals(worker.id());
+    }
+
+    private static Stream<ServerCopy> all(State state, String serverId) {
+        Resource<Server> row = EngineState.SERVERS.find(state, serverId);
+        return (row == null ? Roles.FIRST : row.model().roles())
+                .members().stream().map(number -> new ServerCopy(state, serverId, number));
+    }
+
+    /** Whether a member of a server has a volume that asks for encryption and is plain text. */
+    public static boolean lacksEncryption(State state, String serverId) {
+        return all(state, serverId).anyMatch(member -> VolumeEncryption.isMissing(member.volume()));
+    }
+
+    /** Whether new copies of its data must be encrypted. */
+    public boolean needsEncryption() {
+        Resource<EbsVolume> row = EbsState.VOLUMES.find(state, volumeId());
+        return row != null && VolumeEncryption.isRequired(state, row.model(), row.tags());
     }
 
     /** The primary of a server, also of one that has no row yet. */
@@ -76,7 +103,7 @@ public record ServerCopy(State state, String serverId, int number) {
     public boolean hasSecondWorker() {
         Worker first = worker();
         int needed = first == null ? 2 : 1;
-        return candidates(state)
+        return candidates()
                         .filter(worker -> first == null || !worker.id().equals(first.id()))
                         .limit(needed)
                         .count()

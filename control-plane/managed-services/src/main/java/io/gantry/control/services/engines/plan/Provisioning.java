@@ -256,7 +256,7 @@ public final class Provisioning {
         if (spec.version().engine() != Engine.VALKEY) {
             ServerCopyPlans.recordArchitecture(member).ifPresent(commands::add);
         }
-        ServerCopyPlans.recordStorage(member, spec.volumeTags()).ifPresent(commands::add);
+        ServerCopyPlans.recordStorage(member, ServerCopyPlans.volumeTags(view)).ifPresent(commands::add);
         commands.addAll(ServerCopyPlans.tidy(member));
         commands.addAll(StandbySeeds.tidy(view, member));
     }

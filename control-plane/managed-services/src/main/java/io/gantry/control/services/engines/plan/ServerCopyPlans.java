@@ -11,6 +11,7 @@ import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.SnapshotPlan;
 import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ebs.core.Volumes;
@@ -18,10 +19,12 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.ServerCopy;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.core.ServerView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +59,34 @@ public final class ServerCopyPlans {
                 .map(row -> new ResourceCommands.PutResource(row.plusTags(ServerCopy.architectureTags(architecture))));
     }
 
-    /** Gives a volume its owner's choice of storage, which takes effect when its task is next replaced. */
+    /**
+     * The tags that decide where a volume is placed. Encryption is optional if the owner does not promise it, or the
+     * data is plain text already.
+     */
+    static Map<String, String> volumeTags(ServerView view) {
+        ServerSpec spec = view.spec();
+        var tags = new HashMap<>(spec.volumeTags());
+        if (!spec.storage().encrypted()
+                || spec.ownerTags().containsKey(VolumeEncryption.OPTIONAL_TAG)
+                || VolumeEncryption.isMissing(view.primary().volume())) {
+            tags.putAll(VolumeEncryption.OPTIONAL);
+        }
+        return tags;
+    }
+
+    /** Leaves out the tag that means nothing for a volume that is never encrypted. */
+    private static Resource<EbsVolume> withPlacementTags(Resource<EbsVolume> row, Map<String, String> tags) {
+        List<String> optional = List.of(VolumeEncryption.OPTIONAL_TAG);
+        Resource<EbsVolume> tagged =
+                row.minusTags(List.of(VolumeStorage.TAG)).minusTags(optional).plusTags(tags);
+        return Boolean.TRUE.equals(row.model().spec().encrypted()) ? tagged : tagged.minusTags(optional);
+    }
+
+    /** Gives a volume its {@link #volumeTags}, which take effect when its task is next replaced. */
     static Optional<Command> recordStorage(ServerCopy member, Map<String, String> tags) {
         return Optional.ofNullable(EbsState.VOLUMES.find(member.state(), member.volumeId()))
-                .filter(row -> !Objects.equals(row.tags().get(VolumeStorage.TAG), tags.get(VolumeStorage.TAG)))
-                .map(row -> new ResourceCommands.PutResource(
-                        row.minusTags(List.of(VolumeStorage.TAG)).plusTags(tags)));
+                .filter(row -> !row.tags().equals(withPlacementTags(row, tags).tags()))
+                .map(row -> new ResourceCommands.PutResource(withPlacementTags(row, tags)));
     }
 
     /** Deletes the snapshots that have moved its volume, which no user can see. */
@@ -109,11 +134,10 @@ public final class ServerCopyPlans {
                 .volumeType("gp3")
                 .availabilityZone(Check.present(member.state().realm(), "realm").region() + 'a')
                 .build();
-        return new ResourceCommands.PutResource(
-                Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from))
-                        .withTags(Managed.TAGS)
-                        .plusTags(tags)
-                        .plusTags(ServerCopy.architectureTags(
-                                snapshot == null ? null : snapshot.tags().get(ServerCopy.ARCHITECTURE_TAG))));
+        return new ResourceCommands.PutResource(withPlacementTags(
+                        Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from)), tags)
+                .plusTags(Managed.TAGS)
+                .plusTags(ServerCopy.architectureTags(
+                        snapshot == null ? null : snapshot.tags().get(ServerCopy.ARCHITECTURE_TAG))));
     }
 }

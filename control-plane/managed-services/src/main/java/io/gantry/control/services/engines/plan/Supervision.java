@@ -363,6 +363,6 @@ public final class Supervision {
                 storage.sizeGib(),
                 storage.encrypted(),
                 snapshot,
-                view.spec().volumeTags());
+                ServerCopyPlans.volumeTags(view));
     }
 }

@@ -135,6 +135,15 @@ record DatabaseApi(
                 Standbys.canServeReads(DatabaseServers.of(context.state(), cluster)),
                 "The cluster's instance was started by an earlier release of Gantry. Reboot it first.");
         ServerRequests.requireWorkers(context, 2, false);
+        requireEncryption(context, cluster.model(), 2);
+    }
+
+    private static void requireEncryption(RequestContext context, Database database, int copies) {
+        ServerRequests.requireEncryption(
+                context,
+                database.serverId(),
+                database.data() != null && database.settings().storageEncrypted(),
+                copies);
     }
 
     private static void requireReplication(RequestContext context, RdsEngine engine) {
@@ -229,6 +238,7 @@ record DatabaseApi(
             requireReplication(context, Check.present(RdsEngine.find(settings.engine()), "engine"));
         }
         ServerRequests.requireWorkers(context, settings.multiAZ() ? 2 : 1, settings.publiclyAccessible());
+        requireEncryption(context, row.model(), settings.multiAZ() ? 2 : 1);
         return row;
     }
 
@@ -295,6 +305,8 @@ record DatabaseApi(
                     context,
                     settings.multiAZ() && !old.settings().multiAZ() ? 2 : 0,
                     settings.publiclyAccessible() && !old.settings().publiclyAccessible());
+            requireEncryption(
+                    context, old, settings.multiAZ() && !old.settings().multiAZ() ? 2 : 0);
             Resource<Database> next = configured(
                     context,
                     request,

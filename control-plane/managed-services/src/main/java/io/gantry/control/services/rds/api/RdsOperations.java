@@ -190,6 +190,9 @@ public final class RdsOperations {
         if (!operation.name().startsWith("Modify")) {
             operation.on(SUBNET_GROUPS.kind().resource());
         }
+        if (operation.name().startsWith("Create")) {
+            ServerRequests.encryptedBy(operation, "StorageEncrypted");
+        }
         if (operation.name().matches("Create.*|RestoreDBCluster.*")) {
             KeyMembers.onlyManaged(operation, "KmsKeyId");
         }

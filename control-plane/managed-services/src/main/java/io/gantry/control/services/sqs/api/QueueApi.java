@@ -8,14 +8,18 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.ResourcePolicies;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.Paging;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.TagRules;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.sqs.access.QueueAccess;
 import io.gantry.control.services.sqs.access.Queues;
 import io.gantry.control.services.sqs.core.Depth;
+import io.gantry.control.services.sqs.core.QueueEncryption;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
 import java.util.Collections;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,7 +55,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Serves queues. A URL names its queue by its path alone. */
-public record QueueApi(Queues queues) {
+public record QueueApi(Queues queues, QueueEncryption encryption) {
     static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
     private static final Paging PAGING = new Paging(1_000, INVALID);
     private static final Pattern ADDRESS = Pattern.compile("(?:(?:https?://[^/]*)?/(\\d{12})/)?([\\w.-]{1,80})/?");
@@ -67,11 +72,12 @@ public record QueueApi(Queues queues) {
             .tags(new TagRules("sqs:TagQueue", INVALID));
 
     public void declare(ServiceApi service) {
-        String attributes = "those of AWS, but for a KmsMasterKeyId other than alias/aws/sqs";
-        service.write(CreateQueueRequest.class, QueueApi::create).creates(QUEUE).restricts("Attributes", attributes);
-        service.writeVoid(SetQueueAttributesRequest.class, QueueApi::set)
-                .on(QUEUE)
-                .restricts("Attributes", attributes);
+        configures(
+                service.write(CreateQueueRequest.class, this::create).creates(QUEUE),
+                CreateQueueRequest::attributesAsStrings);
+        configures(
+                service.writeVoid(SetQueueAttributesRequest.class, this::set).on(QUEUE),
+                SetQueueAttributesRequest::attributesAsStrings);
         service.writeVoid(DeleteQueueRequest.class, QueueApi::delete).on(QUEUE);
         service.writeVoid(PurgeQueueRequest.class, QueueApi::purge).on(QUEUE);
         service.read(GetQueueAttributesRequest.class, this::attributes)
@@ -88,6 +94,20 @@ public record QueueApi(Queues queues) {
         service.read(ListDeadLetterSourceQueuesRequest.class, QueueApi::listDeadLetterSources)
                 .on(QUEUE);
         service.tagOperations(TagQueueRequest.class, UntagQueueRequest.class, ListQueueTagsRequest.class, QUEUE);
+    }
+
+    private <Q extends SdkPojo> void configures(Operation<Q> operation, Function<Q, Map<String, String>> attributes) {
+        operation.rejectsIf(
+                "Attributes",
+                "those of AWS, with no KmsMasterKeyId but alias/aws/sqs, and encryption " + VolumeEncryption.ACCEPTED,
+                EncryptionWaiver.VOLUMES.id(),
+                (scope, request) -> QueueEncryption.isClaimed(attributes.apply(request))
+                        ? encryption.violation(scope.root(), scope.state())
+                        : null);
+    }
+
+    private boolean encryptsByDefault(RequestContext context) {
+        return encryption.isDefault(context.scope().root(), context.state());
     }
 
     private static GetQueueUrlResponse getUrl(RequestContext context, GetQueueUrlRequest request) {
@@ -136,7 +156,7 @@ public record QueueApi(Queues queues) {
         return "queue-" + context.node().ids().uuid() + (fifo ? ".fifo" : "");
     }
 
-    private static SdkPojo create(RequestContext context, CreateQueueRequest request) {
+    private SdkPojo create(RequestContext context, CreateQueueRequest request) {
         String name = request.queueName();
         Map<String, String> given = request.attributesAsStrings();
         boolean fifo = Boolean.parseBoolean(given.get("FifoQueue"));
@@ -161,19 +181,24 @@ public record QueueApi(Queues queues) {
         Map<String, String> held = old.model().attributes();
         new ErrorType("QueueNameExists")
                 .unless(
-                        QueueAttributes.merge(held, given, old.model().isFifo()).equals(held),
+                        QueueAttributes.merge(
+                                        held,
+                                        given,
+                                        old.model().isFifo(),
+                                        Boolean.parseBoolean(held.get(QueueEncryption.MANAGED)))
+                                .equals(held),
                         "A queue already exists with the same name and a different value for an attribute.");
     }
 
-    private static QueueRow newQueue(RequestContext context, Map<String, String> given, boolean fifo) {
+    private QueueRow newQueue(RequestContext context, Map<String, String> given, boolean fifo) {
         return new QueueRow(
                 engineName(context, fifo),
-                QueueAttributes.merge(Map.of(), given, fifo),
+                QueueAttributes.merge(Map.of(), given, fifo, encryptsByDefault(context)),
                 context.node().clock().nowMillis(),
                 false);
     }
 
-    private static void set(RequestContext context, SetQueueAttributesRequest request) {
+    private void set(RequestContext context, SetQueueAttributesRequest request) {
         QUEUE.update(context, request, row -> {
             QueueRow old = row.model();
             return validated(
@@ -181,7 +206,11 @@ public record QueueApi(Queues queues) {
                     request.attributesAsStrings(),
                     row.withModel(new QueueRow(
                             old.engineName(),
-                            QueueAttributes.merge(old.attributes(), request.attributesAsStrings(), old.isFifo()),
+                            QueueAttributes.merge(
+                                    old.attributes(),
+                                    request.attributesAsStrings(),
+                                    old.isFifo(),
+                                    encryptsByDefault(context)),
                             context.node().clock().nowMillis(),
                             old.full())));
         });
@@ -238,7 +267,7 @@ public record QueueApi(Queues queues) {
         names.forEach(name -> QueueAttributes.INVALID_NAME.unless(
                 name != null && QueueAttributeName.fromValue(name) != QueueAttributeName.UNKNOWN_TO_SDK_VERSION,
                 "Unknown Attribute " + name + '.'));
-        var values = new TreeMap<>(row.model().attributes());
+        var values = new TreeMap<>(encryption.shown(context.state(), row.model()));
         values.putAll(Map.of(
                 "QueueArn",
                 context.arn("sqs", row.id()),

@@ -42,7 +42,9 @@ final class QueueAttributes {
 
     private QueueAttributes() {}
 
-    static Map<String, String> merge(Map<String, String> old, Map<String, String> changes, boolean fifo) {
+    /** With {@code encrypted}, that is the default. */
+    static Map<String, String> merge(
+            Map<String, String> old, Map<String, String> changes, boolean fifo, boolean encrypted) {
         var merged = new TreeMap<>(old);
         changes.forEach((name, value) -> {
             boolean inapplicable = !fifo && FIFO_DEFAULTS.containsKey(name);
@@ -64,7 +66,7 @@ final class QueueAttributes {
             merged.put("SqsManagedSseEnabled", "false");
             merged.putIfAbsent("KmsDataKeyReusePeriodSeconds", "300");
         }
-        merged.putIfAbsent("SqsManagedSseEnabled", "true");
+        merged.putIfAbsent("SqsManagedSseEnabled", Boolean.toString(encrypted));
         return merged;
     }
 

@@ -10,6 +10,7 @@ import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -148,7 +149,7 @@ public final class StoreLifecycle implements ServerOwner {
                         : ServerSpec.Recovery.WAIT,
                 null,
                 List.of(),
-                Map.of());
+                QueueEncryption.isOptional(state) ? VolumeEncryption.OPTIONAL : Map.of());
     }
 
     @Override

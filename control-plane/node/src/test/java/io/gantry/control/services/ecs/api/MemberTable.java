@@ -185,6 +185,10 @@ final class MemberTable {
         if (seen.matches("(shown;|shown nowhere|stored|not looked at|acknowledged|checked;).*")) {
             return rule.equals("without effect");
         }
+        // The probes have no worker whose lack of encryption would make Gantry reject the member.
+        if (rule.matches("only where .*-encryption` is waived")) {
+            return true;
+        }
         // Some members, such as an exit code, exist only to be shown.
         return rule.equals("acted on") || (seen.equals("shown") && rule.equals("without effect"));
     }

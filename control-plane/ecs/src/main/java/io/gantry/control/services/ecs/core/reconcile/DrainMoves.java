@@ -6,6 +6,7 @@ import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.Reservation;
@@ -24,6 +25,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,7 +83,7 @@ public final class DrainMoves {
                             .anyMatch(each -> each.model().pending())) {
                 return blocked(task, "a snapshot of its volume is in progress.");
             }
-            demand = demand.with(withMovedVolume(demand.footprint(), row));
+            demand = demand.with(withMovedVolume(state, demand.footprint(), row));
         }
         SplitPlan plan = SplitPlan.of(state, demand, Reconciler.split(service, tasks.viable()), random);
         return plan.unplaced() == 0
@@ -96,7 +98,8 @@ public final class DrainMoves {
      * A volume that moves needs what a new one of its size needs, and a worker that reaches its pool or restores
      * snapshots.
      */
-    private static Footprint withMovedVolume(Footprint footprint, @Nullable Resource<EbsVolume> row) {
+    private static Footprint withMovedVolume(
+            ClusterState state, Footprint footprint, @Nullable Resource<EbsVolume> row) {
         TaskVolume wanted = Check.present(footprint.volume(), "volume");
         int sizeGib = Math.max(
                 row == null ? 1 : row.model().spec().size(),
@@ -104,10 +107,17 @@ public final class DrainMoves {
         var configuration = wanted.configuration().toBuilder()
                 .snapshotId(null)
                 .sizeInGiB(sizeGib)
+                .encrypted(
+                        row == null
+                                ? wanted.configuration().encrypted()
+                                : row.model().spec().encrypted())
                 .build();
         String storage = row == null ? "" : row.tags().getOrDefault(VolumeStorage.TAG, "");
-        Footprint moved = footprint.with(
-                new TaskVolume(wanted.name(), configuration, Map.of(VolumeStorage.TAG, storage), null, null));
+        var tags = new HashMap<>(Map.of(VolumeStorage.TAG, storage));
+        if (row != null && !VolumeEncryption.isRequired(state.state(), row.model(), row.tags())) {
+            tags.putAll(VolumeEncryption.OPTIONAL);
+        }
+        Footprint moved = footprint.with(new TaskVolume(wanted.name(), configuration, tags, null, null));
         EbsVolume.Shared shared = row == null ? null : row.model().data().shared();
         if (row == null || shared == null) {
             return moved.requiring(InstanceHosts.SNAPSHOTS);

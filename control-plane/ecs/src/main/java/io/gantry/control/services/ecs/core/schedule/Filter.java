@@ -52,6 +52,7 @@ final class Filter {
                 case null -> null;
                 case ATTRIBUTE -> Reason.ATTRIBUTE;
                 case VOLUME -> Reason.VOLUME;
+                case ENCRYPTION -> Reason.PLAIN_VOLUME;
                 case SPACE -> Reason.VOLUME_SPACE;
             };
         };

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.aws.core.EncryptionWaiver;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why a worker was not chosen. */
@@ -14,6 +15,10 @@ public record Refusal(WorkerId worker, Reason reason) {
         IMPAIRED("AGENT", "is impaired: its container engine does not work, or its disk is full"),
         ATTRIBUTE("ATTRIBUTE", "is missing an attribute required by your task"),
         VOLUME("RESOURCE:EBS", "does not have the volume of your task"),
+        PLAIN_VOLUME(
+                "ATTRIBUTE",
+                "cannot encrypt the volume of your task. Add a worker with dm-crypt, or accept plain text with \"gantry waivers add %s\""
+                        .formatted(EncryptionWaiver.VOLUMES.id())),
         VOLUME_ENCRYPTION(HostGuarantee.VOLUME_ENCRYPTION),
         EPHEMERAL_STORAGE(HostGuarantee.EPHEMERAL_STORAGE),
         TRAFFIC_ENCRYPTION(HostGuarantee.TRAFFIC_ENCRYPTION),

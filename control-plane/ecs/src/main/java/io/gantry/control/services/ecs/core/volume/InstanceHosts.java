@@ -2,6 +2,8 @@ package io.gantry.control.services.ecs.core.volume;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.aws.WorkerAttributes;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.VolumeHosts;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -10,6 +12,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,20 @@ public final class InstanceHosts implements VolumeHosts {
     public static boolean isRegistered(View view, WorkerId worker) {
         Worker row = view.get(EcsTables.WORKERS, worker);
         return row != null && !FargatePool.isProxy(row) && row.status() != Worker.Status.INACTIVE;
+    }
+
+    /** Implements {@link WorkerAttributes}. */
+    public static List<Map<String, String>> attributes(State root, State region) {
+        List<Map<String, String>> own = attributes(region);
+        return own.isEmpty() ? attributes(root) : own;
+    }
+
+    private static List<Map<String, String>> attributes(View view) {
+        return view.get(EcsTables.WORKERS)
+                .values()
+                .filter(worker -> !isLost(worker))
+                .map(Worker::attributes)
+                .toList();
     }
 
     static boolean isLost(@Nullable Worker worker) {

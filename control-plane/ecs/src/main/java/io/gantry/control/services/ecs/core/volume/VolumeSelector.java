@@ -16,6 +16,7 @@ import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.EbsVolume.Status;
 import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.VolumeCopy;
+import io.gantry.control.services.ebs.core.VolumeEncryption;
 import io.gantry.control.services.ebs.core.VolumeStorage;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -97,6 +98,7 @@ public final class VolumeSelector {
     public enum Missing {
         ATTRIBUTE,
         VOLUME,
+        ENCRYPTION,
         SPACE
     }
 
@@ -133,8 +135,10 @@ public final class VolumeSelector {
         }
         List<Choice> choices = choices(worker).limit(planned + 1L).toList();
         if (choices.size() <= planned) {
-            return Stream.concat(kept.stream(), Stream.ofNullable(fresh))
-                            .anyMatch(each -> each.pinned() == null && !each.suits(worker))
+            if (offered().anyMatch(each -> each.pinned() == null && !canEncrypt(each, worker))) {
+                return Missing.ENCRYPTION;
+            }
+            return offered().anyMatch(each -> each.pinned() == null && !each.suits(worker))
                     ? Missing.ATTRIBUTE
                     : Missing.VOLUME;
         }
@@ -147,6 +151,22 @@ public final class VolumeSelector {
                                 > InstanceHosts.capacityGib(worker)
                 ? Missing.SPACE
                 : null;
+    }
+
+    private Stream<Choice> offered() {
+        return Stream.concat(kept.stream(), Stream.ofNullable(fresh));
+    }
+
+    /** False if the worker would create a copy in plain text that must be encrypted. */
+    private boolean canEncrypt(Choice choice, Worker worker) {
+        return choice.keepsCopy()
+                || VolumeEncryption.isSupported(worker.attributes())
+                || !VolumeEncryption.isRequired(
+                        view,
+                        choice.volume(),
+                        choice.stored() == null
+                                ? wanted.tags()
+                                : choice.stored().tags());
     }
 
     /** The size of other services' volumes that are on their way to a worker. */
@@ -168,12 +188,12 @@ public final class VolumeSelector {
 
     /** Volumes with data come first, so that none is left unused in favour of a new one. */
     private Stream<Choice> choices(Worker worker) {
-        Choice next = fresh != null && fresh.suits(worker) ? fresh : null;
+        Choice next = fresh != null && fresh.suits(worker) && canEncrypt(fresh, worker) ? fresh : null;
         return Stream.concat(
                 Stream.concat(
                                 kept.stream().filter(each -> worker.id().equals(each.pinned())),
                                 kept.stream().filter(each -> each.pinned() == null))
-                        .filter(each -> each.suits(worker)),
+                        .filter(each -> each.suits(worker) && canEncrypt(each, worker)),
                 next == null ? Stream.empty() : Stream.generate(() -> next));
     }
 

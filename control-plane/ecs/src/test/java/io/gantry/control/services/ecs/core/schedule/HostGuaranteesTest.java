@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.aws.core.Waivers;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ecs.api.task.TaskView;
@@ -50,8 +53,21 @@ class HostGuaranteesTest {
                         .toList();
     }
 
+    private void waive() {
+        fixture.apply(new ResourceCommands.PutResource(
+                Resource.of("volume-encryption", new Waivers.Waiver("volume-encryption"))));
+    }
+
     @Test
-    void aTaskRunsWithoutAGuaranteeAndSaysSo() {
+    void applyGivesNoEncryptedVolumeToAWorkerThatCannotEncrypt() {
+        fixture.apply(fixture.run(fixture.definition("db", withVolume(true)), plain, null));
+
+        assertThat(fixture.state().tasks().size()).isZero();
+    }
+
+    @Test
+    void aTaskRunsWithoutAWaivedGuaranteeAndSaysSo() {
+        waive();
         assertThat(attributesOfTaskOn(plain, withVolume(true)))
                 .containsExactly("gantry.not-enforced.volume-encryption");
         assertThat(attributesOfTaskOn(plain, withVolume(false))).isEmpty();
@@ -60,6 +76,7 @@ class HostGuaranteesTest {
 
     @Test
     void aRequiredGuaranteeExcludesTheWorkersThatLackItByName() {
+        waive();
         require(HostGuarantee.values());
         var verdicts = Explanation.of(fixture.state(), demand(withVolume(true))).verdicts();
         assertThat(verdicts.getFirst().worker().id()).isEqualTo(encrypting);
@@ -79,6 +96,7 @@ class HostGuaranteesTest {
 
     @Test
     void applyRejectsAPlanFromBeforeTheRequirement() {
+        waive();
         var run = fixture.run(fixture.definition("db", withVolume(true)), plain, null);
         require(HostGuarantee.VOLUME_ENCRYPTION);
         fixture.apply(run);
