@@ -104,7 +104,7 @@ final class ClosedPortsIT {
         server.separateSystemFiles(client.address);
         server.limit = SLOWLY.limit();
         server.environment.merge(
-                "PATH", PackedProgram.directory().resolve("bin").toString(), (old, added) -> old + ':' + added);
+                "PATH", PackedProgram.directory().resolve("bin").toString(), (old, added) -> added + ':' + old);
         server.run("ufw", "--force", "enable");
         server.startContainerEngine();
         server.run("docker", "load", "-i", images.toString());
