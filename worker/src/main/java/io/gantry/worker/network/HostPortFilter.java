@@ -30,7 +30,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -209,14 +208,13 @@ public final class HostPortFilter implements HostPortGuard, AutoCloseable {
     }
 
     private void reconcile() throws IOException {
-        if (access == null && reserved.isEmpty()) {
+        HostPortAccess callers = access != null ? access : received;
+        if (callers == null) {
             // Without the other workers' addresses, the rules would cut running tasks off from their balancers.
             return;
         }
         Set<HostPort> ports = ports();
-        HostPortAccess callers = access != null
-                ? access
-                : Objects.requireNonNullElse(received, new HostPortAccess(List.of(), List.of()));
+
         List<?> inputs = ports.isEmpty() ? List.of(ports) : List.of(ports, callers);
         if (!inputs.equals(appliedInputs)) {
             String script = HostPortRules.render(table, ports, callers, settings.ranges());

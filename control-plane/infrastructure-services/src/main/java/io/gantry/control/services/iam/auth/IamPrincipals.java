@@ -70,7 +70,8 @@ public final class IamPrincipals implements PrincipalSource {
             return List.of(named);
         }
         Permission existing = new Permission(permission.action(), role.model().arn(account), permission.context())
-                .withResourceTags(role.tags());
+                .withResourceTags(role.tags())
+                .withAliases(permission.resource()::equals);
         // The role can be created again, under the path that was named.
         return existing.resource().equals(arn) ? List.of(existing) : List.of(existing, named);
     }

@@ -25,6 +25,9 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.ResourcePolicy;
 
 /** Stores an account's resource policies. In AWS they let other AWS services write logs. */
 public final class ResourcePolicies {
+    /** An Allow of an account leaves the decision to its IAM policies. */
+    private static final String ANYONE_OR_ACCOUNT = "\\*|AWS:(\\d{12}|arn:[^:]+:iam::\\d{12}:root)";
+
     private static final int MAX_NAME_LENGTH = 512;
 
     private ResourcePolicies() {}
@@ -72,7 +75,8 @@ public final class ResourcePolicies {
                 PolicyDocument.validate(text, PolicyDocument.Kind.RESOURCE).statements()) {
             boolean ofServices = !statement.hasNotPrincipal()
                     && statement.principals().stream()
-                            .allMatch(name -> name.startsWith("Service:") || (name.equals("*") && statement.allows()));
+                            .allMatch(name -> name.startsWith("Service:")
+                                    || (statement.allows() && name.matches(ANYONE_OR_ACCOUNT)));
             if (!statement.allows() && statement.principals().contains("Service:delivery.logs.amazonaws.com")) {
                 throw new MalformedPolicyException(
                         "Gantry cannot deny a delivery of access logs. Delete the delivery instead.");

@@ -9,8 +9,10 @@ import io.gantry.common.check.Check;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.codedeploy.core.DeployCommands;
@@ -18,6 +20,7 @@ import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.codedeploy.core.DeployState.GroupRow;
 import io.gantry.control.services.codedeploy.core.DeploymentConfigs;
 import io.gantry.control.services.codedeploy.core.Outcomes;
+import io.gantry.control.services.iam.core.IamState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,6 +83,7 @@ final class DeploymentGroups {
     private static Operation<?> withSettings(Operation<?> operation) {
         return operation
                 .passesRoles(DeployState.SERVICE_PRINCIPAL)
+                .alsoNeeds(DeploymentGroups::publishing)
                 .rejects("ec2TagFilters", "ec2TagSet", "autoScalingGroups")
                 .rejects("onPremisesInstanceTagFilters", "onPremisesTagSet")
                 .rejectsInHandler("loadBalancerInfo.elbInfoList", "loadBalancerInfo.targetGroupInfoList")
@@ -88,6 +92,16 @@ final class DeploymentGroups {
                         "terminationHookEnabled",
                         "alarmConfiguration.ignorePollAlarmFailure",
                         "blueGreenDeploymentConfiguration.greenFleetProvisioningOption");
+    }
+
+    /** Without an existing role, triggers are published with the rights of others. */
+    private static List<Permission> publishing(Scope scope, SdkPojo request) {
+        String role = RequestMembers.text(request, "serviceRoleArn");
+        return !role.isEmpty() && IamState.findRole(scope.root(), scope.region().account(), role) != null
+                ? List.of()
+                : RequestMembers.texts(request, "triggerConfigurations.triggerTargetArn").stream()
+                        .map(topic -> Permission.of("sns:Publish", topic))
+                        .toList();
     }
 
     private static ListDeploymentGroupsResponse list(RequestContext context, ListDeploymentGroupsRequest request) {

@@ -77,8 +77,10 @@ public final class ServerCopyPlans {
     /** Leaves out the tag that means nothing for a volume that is never encrypted. */
     private static Resource<EbsVolume> withPlacementTags(Resource<EbsVolume> row, Map<String, String> tags) {
         List<String> optional = List.of(VolumeEncryption.OPTIONAL_TAG);
-        Resource<EbsVolume> tagged =
-                row.minusTags(List.of(VolumeStorage.TAG)).minusTags(optional).plusTags(tags);
+        // A volume that replaces plain text keeps the tag until it is placed.
+        Resource<EbsVolume> tagged = row.minusTags(List.of(VolumeStorage.TAG))
+                .minusTags(row.model().copy() == null ? List.of() : optional)
+                .plusTags(tags);
         return Boolean.TRUE.equals(row.model().spec().encrypted()) ? tagged : tagged.minusTags(optional);
     }
 

@@ -4,6 +4,8 @@ import io.gantry.control.aws.core.EncryptionWaiver;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ebs.core.VolumeEncryption;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
 import io.gantry.control.services.engines.core.ServerCopy;
 import java.util.List;
@@ -27,11 +29,16 @@ public record QueueEncryption(boolean external) {
                 || !Objects.toString(attributes.get(KEY), "").isEmpty();
     }
 
-    /** Whether the store may be on workers that do not encrypt. */
+    /** Whether the store may be on workers that do not encrypt. The queues of earlier releases all claim encryption. */
     static boolean isOptional(State state) {
         return SqsState.QUEUES
-                .list(state, "")
-                .noneMatch(row -> isClaimed(row.model().attributes()));
+                        .list(state, "")
+                        .noneMatch(row -> isClaimed(row.model().attributes()))
+                || ClusterState.of(state)
+                        .workers()
+                        .values()
+                        .map(Worker::attributes)
+                        .noneMatch(VolumeEncryption::isSupported);
     }
 
     public boolean isMissing(State state) {
