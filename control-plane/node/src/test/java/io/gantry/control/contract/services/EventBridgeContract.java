@@ -147,7 +147,7 @@ final class EventBridgeContract extends ServiceContract<EventBridgeClient> {
         return CreateApiDestinationRequest.builder()
                 .name(name)
                 .connectionArn(connection.arn())
-                .invocationEndpoint("https://localhost/" + secret("private-path"))
+                .invocationEndpoint("https://hooks.test/" + secret("private-path"))
                 .httpMethod("POST")
                 .build();
     }
