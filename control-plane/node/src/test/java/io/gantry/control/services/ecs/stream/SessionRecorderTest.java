@@ -127,8 +127,9 @@ final class SessionRecorderTest {
             site.logSessionsTo("exec");
             CompletableFuture<End> asked = site.ask("/gantry/streams/exec?cluster=demo&command=env&task=" + site.task);
             End worker = site.dial(site.order());
-            asked.join();
+            End client = asked.join();
             worker.write((char) 1 + "A=1");
+            assertThat(client.next()).endsWith("A=1");
             worker.say(new StreamControl.Exit(0).encode());
             worker.close();
             Await.seconds(60)
