@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A vote overlooks entries that were accepted but are not in the log yet, see {@link AppendLock}.
  *   <li>A candidate votes for itself without the lock under which this node votes for others (in Ratis 3.2.0 to 3.3.0),
  *       so that it may do both in one term. Only the first vote of a term gets out. Both are written through the same
- *       file, which the later one may find gone; then it is written again.
+ *       file, which the later one may find gone, or the earlier one may replace; then the later one is written again.
  *   <li>A term or a vote that could not be written is not written again, but lived by.
  *   <li>The renaming that puts a vote into its file is not forced to the disk.
  *   <li>Neither is a snapshot that another node has sent.
@@ -106,7 +106,9 @@ public final class DurabilityGate {
         RequestVoteReplyProto reply = request.getPreVote() ? vote.run() : lock.vote(vote);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
-            keep(new VoteFile(reply.getTerm(), candidate));
+            var promise = new VoteFile(reply.getTerm(), candidate);
+            restore(promise, request.getServerRequest().getReplyId().toStringUtf8());
+            keep(promise);
         }
         checkOpen();
         return reply;
@@ -172,6 +174,19 @@ public final class DurabilityGate {
                     .getMetadataFile()
                     .persist(RaftStorageMetadata.valueOf(term, null));
         }
+    }
+
+    /** Writes a vote again that the node's vote for itself, of an earlier term, has replaced. */
+    private synchronized void restore(VoteFile promise, String self) throws IOException {
+        onDisk(() -> {
+            Path current = directory.resolve("current");
+            VoteFile found = VoteFile.read(current);
+            if (found.term() < promise.term() && found.votedFor().equals(self) && !promise.isVoidBeside(kept)) {
+                log.atInfo().addKeyValue("term", promise.term()).log("the vote is written again");
+                promise.write(current);
+            }
+            return found;
+        });
     }
 
     private AppendEntriesReplyProto appended(RaftServer server, AppendEntriesReplyProto reply) throws IOException {

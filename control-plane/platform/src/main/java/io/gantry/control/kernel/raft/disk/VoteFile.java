@@ -81,9 +81,13 @@ public record VoteFile(long term, String votedFor) {
      */
     public static void mend(Path current, long lastTerm) throws IOException {
         if (!isSound(current, lastTerm)) {
-            String vote = "term=%d\nvotedFor=\n".formatted(lastTerm + 1);
-            WholeFile.write(in(current), vote.getBytes(StandardCharsets.ISO_8859_1));
+            new VoteFile(lastTerm + 1, "").write(current);
         }
+    }
+
+    void write(Path current) throws IOException {
+        WholeFile.write(
+                in(current), "term=%d\nvotedFor=%s\n".formatted(term, votedFor).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static boolean isSound(Path current, long lastTerm) throws IOException {

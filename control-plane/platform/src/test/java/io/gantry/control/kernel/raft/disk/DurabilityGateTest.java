@@ -139,6 +139,15 @@ class DurabilityGateTest {
     }
 
     @Test
+    void aVoteThatTheNodesOwnEarlierOneReplacedIsWrittenAgain() throws Exception {
+        var request = asks("n2").toBuilder();
+        request.getServerRequestBuilder().setReplyId(ByteString.copyFromUtf8("n1"));
+        assertThat(gate().vote(voting(5), request.build()).getTerm()).isEqualTo(5);
+        assertThat(directory.resolve("current/raft-meta")).hasContent("term=5\nvotedFor=n2\n");
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
     void onlyTheFirstVoteOfATermGetsOutWhateverRatisHasWritten() throws Exception {
         DurabilityGate gate = gate();
         assertThatThrownBy(() -> gate.campaign(voting(4)::requestVote, asks("n2")))
