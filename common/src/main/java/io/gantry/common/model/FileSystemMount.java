@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param path the names that lead to it from the file system's root
  * @param creation for the directories of the path that do not exist; null if they must
  * @param user who performs every operation; null for the calling process
+ * @param squashesRoot whether root acts as {@link PosixUser#NOBODY}
  */
 public record FileSystemMount(
         FileSystemKey fileSystem,
         List<String> path,
         @Nullable Creation creation,
         boolean readOnly,
-        @Nullable PosixUser user) {
+        @Nullable PosixUser user,
+        boolean squashesRoot) {
     private static final int MAX_PATH_LENGTH = 4_096;
 
     /** The owner and mode of a new directory. */
@@ -24,6 +26,8 @@ public record FileSystemMount(
 
     /** The identity that an access point enforces. */
     public record PosixUser(long uid, long gid, List<Long> secondaryGids) {
+        public static final PosixUser NOBODY = new PosixUser(65_534, 65_534, List.of());
+
         public PosixUser {
             secondaryGids = List.copyOf(secondaryGids);
         }

@@ -37,7 +37,7 @@ final class FileSystemMountTest {
         var key = new FileSystemKey("1", "r", "fs-1");
         for (String name : List.of("..", ".", "", "a/b", "a\0")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> new FileSystemMount(key, List.of(name), null, false, null));
+                    .isThrownBy(() -> new FileSystemMount(key, List.of(name), null, false, null, false));
             assertThatIllegalArgumentException().isThrownBy(() -> new FileSystemKey("1", "r", name));
         }
     }

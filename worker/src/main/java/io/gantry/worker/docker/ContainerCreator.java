@@ -115,7 +115,7 @@ final class ContainerCreator {
             recreatable.put(order.key(), order);
         }
         settings.hostPorts().restrict(order.key(), ports.hostPorts("host".equals(task.networkMode())));
-        DockerPlanner.TaskResources shared = prepare(task, vpc);
+        DockerPlanner.TaskResources shared = prepare(task, container, vpc);
         CreateContainerCmd command = planner.plan(client, task, container, ports, shared);
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
@@ -168,12 +168,13 @@ final class ContainerCreator {
     }
 
     /** Creates what the containers of a task share, for one of them at a time. */
-    private DockerPlanner.TaskResources prepare(AcsTask task, TaskNetworks.@Nullable Addresses vpc)
+    private DockerPlanner.TaskResources prepare(
+            AcsTask task, AcsContainer container, TaskNetworks.@Nullable Addresses vpc)
             throws IOException, InterruptedException {
         Lock lock = taskLocks.get(Math.floorMod(task.arn().hashCode(), taskLocks.size()));
         lock.lockInterruptibly();
         try {
-            Map<String, Path> efsSources = efs.mount(task);
+            Map<String, Path> efsSources = efs.mount(task, container, () -> userOfImage(container));
             volumes.create(task);
             String cgroupParent = cgroups.provide(task);
             String pauseId = pauses.provide(task, cgroupParent, vpc);
@@ -181,6 +182,12 @@ final class ContainerCreator {
         } finally {
             lock.unlock();
         }
+    }
+
+    private String userOfImage(AcsContainer container) {
+        var config =
+                client.inspectImageCmd(String.valueOf(container.image())).exec().getConfig();
+        return config == null ? "" : Objects.requireNonNullElse(config.getUser(), "");
     }
 
     /** What the container engine left out, such as a limit of swap on a kernel that does not count it. */

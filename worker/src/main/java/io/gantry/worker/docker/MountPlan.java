@@ -13,14 +13,12 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemMount;
 import io.gantry.worker.docker.connection.EngineException;
-import io.gantry.worker.efs.PosixUserMounts;
 import io.gantry.worker.runtime.ContainerNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Plans a container's mounts of host paths and task volumes. */
@@ -93,18 +91,8 @@ final class MountPlan {
                         .withTarget(point.containerPath())
                         .withReadOnly(efs.readOnly() || Boolean.TRUE.equals(point.readOnly())));
                 host.withMounts(mounts);
-                if (efs.user() != null && PosixUserMounts.unsupportedReason() != null) {
-                    addGroups(efs.user(), host);
-                }
             }
         }
-    }
-
-    private static void addGroups(FileSystemMount.PosixUser user, HostConfig host) {
-        var groups = new TreeSet<>(Objects.requireNonNullElse(host.getGroupAdd(), List.<String>of()));
-        groups.add(Long.toString(user.gid()));
-        user.secondaryGids().forEach(gid -> groups.add(gid.toString()));
-        host.withGroupAdd(List.copyOf(groups));
     }
 
     private static @Nullable FileSystemMount fileSystemMount(AcsTask task, AcsContainer.MountPoint point) {

@@ -41,8 +41,8 @@ record ToolChecks(Function<String, @Nullable Path> programs) {
             new Tool("xfsprogs", "mkfs.xfs xfs_growfs", "-V", 6, 1, VOLUMES),
             new Tool("cryptsetup-bin", "cryptsetup", "--version", 2, 6, "encrypted volumes"),
             new Tool("restic", "restic", "version", 0, 14, "snapshots and backups"),
-            new Tool("bindfs", "bindfs", "--version", 1, 14, "PosixUser on EFS"),
-            new Tool("fuse3", "fusermount", "--version", 2, 9, "PosixUser on EFS"));
+            new Tool("bindfs", "bindfs", "--version", 1, 14, "access points and policies of EFS"),
+            new Tool("fuse3", "fusermount", "--version", 2, 9, "access points and policies of EFS"));
 
     /** The findings; {@code awsvpc} is the severity of lacking what awsvpc needs. */
     List<Finding> run(Severity awsvpc) {

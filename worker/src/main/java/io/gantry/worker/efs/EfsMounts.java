@@ -1,7 +1,6 @@
 package io.gantry.worker.efs;
 
 import io.gantry.common.acs.AcsContainer;
-import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemMount;
@@ -52,20 +51,23 @@ public final class EfsMounts {
     }
 
     /**
-     * The path of each EFS volume by its name. Calls for one task must not overlap.
+     * The path of each EFS volume of a container, by its name. Calls for one task must not overlap.
      *
+     * @param imageUser the USER of the container's image; empty if it has none
      * @throws NamedFailureException if a volume cannot be mounted
      */
-    public Map<String, Path> mount(AcsTask task) throws InterruptedException {
+    public Map<String, Path> mount(AcsTask task, AcsContainer container, Supplier<String> imageUser)
+            throws InterruptedException {
         var paths = new HashMap<String, Path>();
         for (int index = 0; index < task.volumes().size(); index++) {
             AcsVolume volume = task.volumes().get(index);
             FileSystemMount mount = volume.fileSystemMount();
-            if (mount == null) {
+            if (mount == null || !MountUsers.mounts(container, volume)) {
                 continue;
             }
             Path mountPoint = MOUNT_POINTS.resolve(prefix(task) + index);
-            var work = new FutureTask<>(() -> mount(mount, mountPoint, userToEnforce(task, volume, mount)));
+            PosixUser user = MountUsers.toEnforce(task, container, volume, imageUser);
+            var work = new FutureTask<>(() -> mount(mount, mountPoint, user));
             // A file system that hangs would block the carrier of a virtual thread.
             Thread.ofPlatform().daemon().name("efs-mount").start(work);
             try {
@@ -92,46 +94,6 @@ public final class EfsMounts {
                 cause);
     }
 
-    /** Null also if the containers are that user already, and so keep native speed and locks. */
-    private static @Nullable PosixUser userToEnforce(AcsTask task, AcsVolume volume, FileSystemMount mount) {
-        PosixUser user = mount.user();
-        if (user == null
-                || task.containers().stream()
-                        .filter(each -> mayUse(each, volume))
-                        .allMatch(each -> runsAs(each, user))) {
-            return null;
-        }
-        String unsupportedReason = PosixUserMounts.unsupportedReason();
-        if (unsupportedReason == null) {
-            return user;
-        }
-        log.atWarn()
-                .addKeyValue("task", task.arn())
-                .addKeyValue("cause", unsupportedReason)
-                .log("the PosixUser of an EFS access point is not enforced; containers only get its groups");
-        return null;
-    }
-
-    private static boolean mayUse(AcsContainer container, AcsVolume volume) {
-        return !container.volumesFrom().isEmpty()
-                || container.mountPoints().stream()
-                        .anyMatch(point -> volume.name().equals(point.sourceVolume()));
-    }
-
-    private static boolean runsAs(AcsContainer container, PosixUser user) {
-        AcsContainer.DockerConfig docker = container.dockerConfig();
-        // Root can change to any other user.
-        return user.uid() != 0
-                && user.secondaryGids().isEmpty()
-                && docker != null
-                && docker.config() != null
-                && AcsJson.mapper()
-                        .readTree(docker.config())
-                        .path("User")
-                        .asString("")
-                        .equals(user.uid() + ":" + user.gid());
-    }
-
     private Path mount(FileSystemMount mount, Path mountPoint, @Nullable PosixUser user) throws IOException {
         Path source;
         try {
@@ -140,7 +102,8 @@ public final class EfsMounts {
             if (reason(failure).matches(".*(Permission denied|Operation not permitted)") && shared.isNfs()) {
                 throw new IOException(
                         reason(failure)
-                                + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as root",
+                                + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as"
+                                + " root",
                         failure);
             }
             throw failure;

@@ -27,7 +27,8 @@ final class SelinuxLabelsTest {
                         new AcsContainer.MountPoint("home", "/h", false),
                         new AcsContainer.MountPoint("efs", "/e", true)))
                 .build();
-        var efs = new FileSystemMount(new FileSystemKey("111", "us-east-1", "fs-1"), List.of(), null, false, null);
+        var efs =
+                new FileSystemMount(new FileSystemKey("111", "us-east-1", "fs-1"), List.of(), null, false, null, false);
         AcsTask task = AcsTask.run("x/y", "f", "1")
                 .volumes(List.of(AcsVolume.bind("home", "/home"), AcsVolume.efs("efs", efs)))
                 .build();

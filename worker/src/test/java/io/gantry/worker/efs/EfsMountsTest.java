@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Needs root, to mount. */
 @Tag("not-quick")
@@ -66,8 +68,21 @@ final class EfsMountsTest {
 
     private static AcsTask task(String id, Creation creation, String... path) {
         return AcsTask.run("arn:aws:ecs:us-east-1:111:task/c/" + id, "f", "1")
-                .volumes(List.of(AcsVolume.efs("data", new FileSystemMount(KEY, List.of(path), creation, false, null))))
+                .volumes(List.of(
+                        AcsVolume.efs("data", new FileSystemMount(KEY, List.of(path), creation, false, null, false))))
+                .containers(List.of(container("app", "")))
                 .build();
+    }
+
+    private static AcsContainer container(String name, String user) {
+        return AcsContainer.of(name, "image")
+                .mountPoints(List.of(new AcsContainer.MountPoint("data", "/data", false)))
+                .dockerConfig(new AcsContainer.DockerConfig("1.19", "{\"User\":\"" + user + "\"}", null))
+                .build();
+    }
+
+    private Map<String, Path> mount(AcsTask task) throws InterruptedException {
+        return mounts.mount(task, task.containers().getFirst(), () -> "");
     }
 
     @Test
@@ -82,7 +97,7 @@ final class EfsMountsTest {
     @Test
     void creationInfoAppliesToEachNewDirectoryAndToNoOther() throws Exception {
         Files.createDirectory(root.resolve("old"));
-        Path source = mounts.mount(task("t", new Creation(1000, 2000, 02750), "old", "a b", "c"))
+        Path source = mount(task("t", new Creation(1000, 2000, 02750), "old", "a b", "c"))
                 .get("data");
         Files.writeString(source.resolve("file"), "text");
 
@@ -97,13 +112,13 @@ final class EfsMountsTest {
     @Test
     void linksAndMissingDirectoriesAreRejected() throws Exception {
         Files.createSymbolicLink(root.resolve("link"), other);
-        assertThatThrownBy(() -> mounts.mount(task("t", null, "link")))
+        assertThatThrownBy(() -> mount(task("t", null, "link"))).hasMessageContaining("'link' is a symbolic link");
+        assertThatThrownBy(() -> mount(task("t", new Creation(1, 1, 0777), "link", "new")))
                 .hasMessageContaining("'link' is a symbolic link");
-        assertThatThrownBy(() -> mounts.mount(task("t", new Creation(1, 1, 0777), "link", "new")))
-                .hasMessageContaining("'link' is a symbolic link");
-        assertThatThrownBy(() -> mounts.mount(task("t", null, "absent")))
+        assertThatThrownBy(() -> mount(task("t", null, "absent")))
                 .hasMessageStartingWith(
-                        "ResourceInitializationError: cannot mount EFS volume data: the directory 'absent' does not exist");
+                        "ResourceInitializationError: cannot mount EFS volume data: the directory 'absent' does not"
+                                + " exist");
         assertThat(other.resolve("new")).doesNotExist();
     }
 
@@ -111,11 +126,11 @@ final class EfsMountsTest {
     void aLinkThatReplacesTheDirectoryLaterChangesNothing() throws Exception {
         Files.writeString(Files.createDirectory(root.resolve("app")).resolve("owner"), "own");
         AcsTask task = task("t", null, "app");
-        Path source = mounts.mount(task).get("data");
+        Path source = mount(task).get("data");
         Files.move(root.resolve("app"), root.resolve("moved"));
         Files.createSymbolicLink(root.resolve("app"), other);
 
-        assertThat(mounts.mount(task)).containsEntry("data", source);
+        assertThat(mount(task)).containsEntry("data", source);
         mounts.unmountUnknown(() -> List.of(task));
         assertThat(source.resolve("owner")).hasContent("own");
         mounts.unmount(task);
@@ -143,7 +158,7 @@ final class EfsMountsTest {
             for (int attempt = 0; mounted < 20 && attempt < 20_000; attempt++) {
                 AcsTask task = task("t" + attempt, null, "app");
                 try {
-                    assertThat(mounts.mount(task).get("data").resolve("owner")).hasContent("own");
+                    assertThat(mount(task).get("data").resolve("owner")).hasContent("own");
                     mounted++;
                 } catch (NamedFailureException rejected) {
                     assertThat(rejected).hasMessageContaining("'app'");
@@ -160,7 +175,7 @@ final class EfsMountsTest {
     void nothingIsCreatedOrDeletedWithoutTheMarker() throws Exception {
         Files.delete(root);
         Files.delete(directory.resolve(".gantry-efs"));
-        assertThatThrownBy(() -> mounts.mount(task("t", null))).hasMessageContaining("not mounted");
+        assertThatThrownBy(() -> mount(task("t", null))).hasMessageContaining("not mounted");
         assertThatThrownBy(() -> shared.delete(new FileSystemKey("222", "us-east-1", "fs-2")))
                 .hasMessageContaining("not mounted");
         assertThat(root).doesNotExist();
@@ -178,14 +193,10 @@ final class EfsMountsTest {
 
     private static AcsTask withAccessPoint(String containerUser, Long... secondaryGids) {
         var user = new FileSystemMount.PosixUser(1001, 1002, List.of(secondaryGids));
-        var mount = new FileSystemMount(KEY, List.of("app"), new Creation(1001, 1002, 0750), false, user);
+        var mount = new FileSystemMount(KEY, List.of("app"), new Creation(1001, 1002, 0750), false, user, false);
         return task("t", null)
                 .withVolumes(List.of(AcsVolume.efs("data", mount)))
-                .withContainers(List.of(AcsContainer.of("app", "image")
-                        .mountPoints(List.of(new AcsContainer.MountPoint("data", "/data", false)))
-                        .dockerConfig(
-                                new AcsContainer.DockerConfig("1.19", "{\"User\":\"" + containerUser + "\"}", null))
-                        .build()));
+                .withContainers(List.of(container("app", containerUser)));
     }
 
     private static boolean succeeds(int uid, Path directory, String script) throws Exception {
@@ -199,7 +210,7 @@ final class EfsMountsTest {
     @Test
     void everyOperationIsThatOfTheAccessPointsUser() throws Exception {
         AcsTask task = withAccessPoint("33", 77L);
-        Path source = mounts.mount(task).get("data");
+        Path source = mount(task).get("data");
         Path app = root.resolve("app");
         assertThat(succeeds(0, app, "mkdir -m 700 private; mkdir -m 770 group; chgrp 77 group"))
                 .isTrue();
@@ -209,11 +220,11 @@ final class EfsMountsTest {
         assertThat(succeeds(0, source, "touch root")).isTrue();
         assertThat(succeeds(0, source, "touch private/file")).isFalse();
         assertThat(succeeds(0, source, "chown 0 user")).isFalse();
-        assertThat(
-                        succeeds(
-                                33,
-                                source,
-                                "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1 & until [ -e held ]; do sleep 0.1; done"))
+        assertThat(succeeds(
+                        33,
+                        source,
+                        "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1"
+                                + " & until [ -e held ]; do sleep 0.1; done"))
                 .isTrue();
         assertThat(succeeds(0, app, "trap 'touch done' EXIT; flock -n user true"))
                 .isFalse();
@@ -224,14 +235,14 @@ final class EfsMountsTest {
                     .isEqualTo(Map.of("uid", 1001, "gid", 1002));
         }
         assertThat(succeeds(0, app, "flock user true")).isTrue();
-        assertThat(mounts.mount(task)).containsEntry("data", source);
+        assertThat(mount(task)).containsEntry("data", source);
         mounts.unmount(task);
         assertThat(source.getParent()).doesNotExist();
     }
 
     @Test
     void aLinkThatReplacesAWorkingDirectoryLeadsBindfsNowhere() throws Exception {
-        Path source = mounts.mount(withAccessPoint("0")).get("data");
+        Path source = mount(withAccessPoint("0")).get("data");
         Path app = root.resolve("app");
         assertThat(succeeds(0, source, "mkdir d; cd d; rmdir %1$s/d; ln -s /etc %1$s/d; ! cat passwd".formatted(app)))
                 .isTrue();
@@ -239,7 +250,44 @@ final class EfsMountsTest {
 
     @Test
     void aContainerThatIsTheUserAlreadyGetsTheDirectoryItself() throws Exception {
-        Path source = mounts.mount(withAccessPoint("1001:1002")).get("data");
+        Path source = mount(withAccessPoint("1001:1002")).get("data");
         assertThat(Files.isSameFile(source, root.resolve("app"))).isTrue();
+    }
+
+    private static AcsTask withoutRootAccess(AcsContainer... containers) {
+        var mount = new FileSystemMount(KEY, List.of("app"), new Creation(1001, 1002, 0777), false, null, true);
+        return task("t", null)
+                .withVolumes(List.of(AcsVolume.efs("data", mount)))
+                .withContainers(List.of(containers));
+    }
+
+    private int ownerOfNewFile(int uid, Path source) throws Exception {
+        assertThat(succeeds(uid, source, "touch new")).isTrue();
+        return (Integer) Files.getAttribute(root.resolve("app/new"), "unix:uid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', 0, 65534",
+        "'', root:www, 0, 65534",
+        "00, node, 0, 65534",
+        "'', node, 1000, 1000",
+        "33:0, root, 33, 33"
+    })
+    void withoutRootAccessOnlyRootBecomesNobody(String defined, String ofImage, int uid, int owner) throws Exception {
+        AcsContainer app = container("app", defined);
+        AcsTask task = withoutRootAccess(app, container("sidecar", "0"));
+        assertThat(ownerOfNewFile(uid, mounts.mount(task, app, () -> ofImage).get("data")))
+                .isEqualTo(owner);
+    }
+
+    @Test
+    void rootAlsoBecomesNobodyInAnInheritedMount() throws Exception {
+        AcsTask task = withoutRootAccess(
+                container("app", "33"),
+                AcsContainer.of("sidecar", "image")
+                        .volumesFrom(List.of(new AcsContainer.VolumeFrom("app", false)))
+                        .build());
+        assertThat(ownerOfNewFile(0, mount(task).get("data"))).isEqualTo(65_534);
     }
 }

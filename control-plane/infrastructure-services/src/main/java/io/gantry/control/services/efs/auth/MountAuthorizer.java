@@ -33,13 +33,11 @@ import software.amazon.awssdk.services.efs.model.PosixUser;
  * @param isForeign tests whether an account is outside the installation
  */
 public record MountAuthorizer(View view, AccountRegion region, Predicate<String> isForeign) {
-    private static final FileSystemMount.PosixUser NOBODY = new FileSystemMount.PosixUser(65_534, 65_534, List.of());
 
     /**
      * What a client asks for.
      *
      * @param path ignored with an access point
-     * @param mayBeRoot whether a process that uses the mount may be root
      * @param principal null for an anonymous client
      * @param eni null for a client outside a VPC
      */
@@ -48,7 +46,7 @@ public record MountAuthorizer(View view, AccountRegion region, Predicate<String>
             @Nullable String accessPointId,
             List<String> path,
             boolean tls,
-            boolean mayBeRoot,
+
             @Nullable Principal principal,
             @Nullable TaskInterface eni) {}
 
@@ -71,7 +69,7 @@ public record MountAuthorizer(View view, AccountRegion region, Predicate<String>
         }
         CreationInfo info =
                 accessPoint == null ? null : accessPoint.rootDirectory().creationInfo();
-
+        boolean squashesRoot = denial("ClientRootAccess", fileSystem, accessPoint, request) != null;
         return new FileSystemMount(
                 new FileSystemKey(region.account(), region.region(), fileSystem.id()),
                 accessPoint == null
@@ -84,18 +82,17 @@ public record MountAuthorizer(View view, AccountRegion region, Predicate<String>
                                 info.ownerGid(),
                                 Integer.parseInt(info.permissions().strip(), 8)),
                 denial("ClientWrite", fileSystem, accessPoint, request) != null,
-                userOf(fileSystem, accessPoint, request));
+                userOf(accessPoint == null ? null : accessPoint.posixUser(), squashesRoot),
+                squashesRoot);
     }
 
-    /** As in EFS, root becomes nobody unless it is allowed ClientRootAccess. */
-    private FileSystemMount.@Nullable PosixUser userOf(
-            Resource<StoredFileSystem> fileSystem, @Nullable AccessPointDescription accessPoint, Request request) {
-        PosixUser user = accessPoint == null ? null : accessPoint.posixUser();
-        boolean root = user == null ? request.mayBeRoot() : user.uid() == 0;
-        if (root && denial("ClientRootAccess", fileSystem, accessPoint, request) != null) {
-            return NOBODY;
+    private static FileSystemMount.@Nullable PosixUser userOf(@Nullable PosixUser user, boolean squashesRoot) {
+        if (user == null) {
+            return null;
         }
-        return user == null ? null : new FileSystemMount.PosixUser(user.uid(), user.gid(), user.secondaryGids());
+        return squashesRoot && user.uid() == 0
+                ? FileSystemMount.PosixUser.NOBODY
+                : new FileSystemMount.PosixUser(user.uid(), user.gid(), user.secondaryGids());
     }
 
     private <M> Resource<M> get(ResourceType<M> type, String idOrArn) throws MountDeniedException {

@@ -31,7 +31,8 @@ public record SharedDirectoryEncryption(List<Map<String, String>> workers) {
     public @Nullable String violationAtRest() {
         return !isMissing() && workers.stream().anyMatch(each -> each.containsKey(FileSystemKey.ENCRYPTED))
                 ? null
-                : "An encrypted file system needs a worker with an encrypted shared directory, and none without. "
+                : "The file system cannot be encrypted, because the workers' shared directory is not declared as"
+                        + " encrypted. "
                         + EncryptionWaiver.FILE_SYSTEMS.remedy();
     }
 

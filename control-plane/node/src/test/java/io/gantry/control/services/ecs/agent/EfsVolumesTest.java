@@ -116,7 +116,7 @@ final class EfsVolumesTest implements Outbound {
         connect("gantry.capability.efs");
 
         assertThat(mount(e -> e.rootDirectory("a//b/")))
-                .isEqualTo(new FileSystemMount(key, List.of("a", "b"), null, false, null));
+                .isEqualTo(new FileSystemMount(key, List.of("a", "b"), null, false, null, false));
         String accessPoint = efs.createAccessPoint(r -> r.fileSystemId(id)
                         .posixUser(u -> u.uid(1L).gid(2L).secondaryGids(3L))
                         .rootDirectory(d -> d.path("/app")
@@ -128,7 +128,8 @@ final class EfsVolumesTest implements Outbound {
                         List.of("app"),
                         new FileSystemMount.Creation(7, 8, 0750),
                         false,
-                        new FileSystemMount.PosixUser(1, 2, List.of(3L))));
+                        new FileSystemMount.PosixUser(1, 2, List.of(3L)),
+                        false));
         assertThatThrownBy(() -> run(e -> e.rootDirectory("/a/../..")))
                 .hasMessageContaining("'rootDirectory' must not contain '..'");
         assertThatThrownBy(() -> run(e -> e.rootDirectory("/a").authorizationConfig(a -> a.accessPointId(accessPoint))))
@@ -171,13 +172,12 @@ final class EfsVolumesTest implements Outbound {
         Consumer<EFSVolumeConfiguration.Builder> asRole = e -> e.authorizationConfig(a -> a.iam("ENABLED"));
         assertThat(mount(asRole).readOnly()).isFalse();
 
-        efs.putFileSystemPolicy(
-                r -> r.fileSystemId(id)
-                        .policy(
-                                policy(
-                                        "Allow",
-                                        "elasticfilesystem:ClientMount",
-                                        "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\": {\"aws:SecureTransport\": \"true\"}}")));
+        efs.putFileSystemPolicy(r -> r.fileSystemId(id)
+                .policy(policy(
+                        "Allow",
+                        "elasticfilesystem:ClientMount",
+                        "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\":"
+                                + " {\"aws:SecureTransport\": \"true\"}}")));
         assertThat(mount(_ -> {}).readOnly()).isTrue();
         assertThat(mount(asRole).readOnly()).isTrue();
         assertThat(failure(e -> e.transitEncryption("DISABLED")))
@@ -208,14 +208,14 @@ final class EfsVolumesTest implements Outbound {
     void rootBecomesNobodyWithoutClientRootAccess() {
         connect(FileSystemKey.CAPABILITY);
         efs.createMountTarget(r -> r.fileSystemId(id).subnetId(subnet));
-        assertThat(mount(_ -> {}).user()).isNull();
+        assertThat(mount(_ -> {}).squashesRoot()).isFalse();
 
         String anyone = "\"Principal\": \"*\"";
         efs.putFileSystemPolicy(
                 r -> r.fileSystemId(id).policy(policy("Allow", "elasticfilesystem:ClientMount", anyone)));
-        assertThat(mount(_ -> {}).user()).isEqualTo(new FileSystemMount.PosixUser(65_534, 65_534, List.of()));
+        assertThat(mount(_ -> {}).squashesRoot()).isTrue();
         efs.putFileSystemPolicy(r -> r.fileSystemId(id).policy(policy("Allow", "elasticfilesystem:Client*", anyone)));
-        assertThat(mount(_ -> {}).user()).isNull();
+        assertThat(mount(_ -> {}).squashesRoot()).isFalse();
     }
 
     @Test

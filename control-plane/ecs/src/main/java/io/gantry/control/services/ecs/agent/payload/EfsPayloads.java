@@ -19,7 +19,6 @@ import io.gantry.control.services.efs.auth.MountAuthorizer;
 import io.gantry.control.services.efs.auth.MountDeniedException;
 import java.util.HashMap;
 import java.util.Objects;
-import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.EFSAuthorizationConfig;
 import software.amazon.awssdk.services.ecs.model.EFSAuthorizationConfigIAM;
 import software.amazon.awssdk.services.ecs.model.EFSTransitEncryption;
@@ -48,7 +47,7 @@ public final class EfsPayloads {
                 continue;
             }
             try {
-                resolved.put(volume.name(), AcsVolume.efs(volume.name(), authorize(root, state, task, row, volume)));
+                resolved.put(volume.name(), AcsVolume.efs(volume.name(), authorize(root, state, task, row, efs)));
             } catch (MountDeniedException denied) {
                 throw new MountDeniedException("ResourceInitializationError: cannot mount EFS volume %s: %s"
                         .formatted(volume.name(), denied.getMessage()));
@@ -61,17 +60,9 @@ public final class EfsPayloads {
                         .toList());
     }
 
-    /** The image decides the user unless the definition gives a number. */
-    private static boolean mayUseAsRoot(ContainerDefinition container, Volume volume) {
-        boolean uses = !container.volumesFrom().isEmpty()
-                || container.mountPoints().stream()
-                        .anyMatch(point -> volume.name().equals(point.sourceVolume()));
-        return uses && !String.valueOf(container.user()).matches("0*[1-9]\\d*(:.*)?");
-    }
-
-    private FileSystemMount authorize(State root, ClusterState state, Task task, TaskDefinitionRow row, Volume volume)
+    private FileSystemMount authorize(
+            State root, ClusterState state, Task task, TaskDefinitionRow row, EFSVolumeConfiguration efs)
             throws MountDeniedException {
-        EFSVolumeConfiguration efs = volume.efsVolumeConfiguration();
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         EFSAuthorizationConfig config = Objects.requireNonNullElse(
                 efs.authorizationConfig(), EFSAuthorizationConfig.builder().build());
@@ -93,7 +84,6 @@ public final class EfsPayloads {
                         accessPoint == null || accessPoint.isEmpty() ? null : accessPoint,
                         FileSystemMount.parsePath(Objects.requireNonNullElse(efs.rootDirectory(), "")),
                         efs.transitEncryption() == EFSTransitEncryption.ENABLED,
-                        row.definition().containerDefinitions().stream().anyMatch(each -> mayUseAsRoot(each, volume)),
                         principal,
                         task.attachment() == null
                                 ? null
