@@ -5,13 +5,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Finds where an actual value differs from an expected one. The order of a list does not count. */
+/** Finds where an actual value differs from an expected one. The order of most lists does not count. */
 final class Differences {
+    private static final Pattern ORDERED = Pattern.compile(".*/(PlacementStrategy|Command|EntryPoint)");
     /** A side that lacks the value has a missing or null node. */
     record Difference(String path, JsonNode expected, JsonNode actual) {}
 
@@ -49,6 +51,12 @@ final class Differences {
     private Differences compare(String path, JsonNode expected, JsonNode actual) {
         if (expected.isObject() && actual.isObject()) {
             compareObjects(path, expected, actual);
+        } else if (expected.isArray()
+                && actual.isArray()
+                && ORDERED.matcher(path).matches()) {
+            for (int at = 0; at < Math.max(expected.size(), actual.size()); at++) {
+                compare(path + '/' + at, expected.path(at), actual.path(at));
+            }
         } else if (expected.isArray() && actual.isArray()) {
             compareLists(path, expected, actual);
         } else if (!isSame(expected, actual)) {
