@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import static io.gantry.system.ScannedWorkloads.ENGINES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.Await;
@@ -18,43 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("https")
 final class ClosedPortsIT {
     private static final Await SLOWLY = Await.seconds(600).everyMillis(3_000);
-    private static final List<String> ENGINES = List.of("postgres:17", "valkey:9");
-
-    /** The task in network mode host declares no port. */
-    private static final String WORKLOADS = """
-            export AWS_DEFAULT_OUTPUT=text
-            subnets=$(aws ec2 describe-subnets --query 'Subnets[].SubnetId' | xargs)
-            aws ec2 authorize-security-group-ingress --group-name default --protocol -1 --cidr 0.0.0.0/0
-            for mode in bridge host awsvpc; do
-              ports='{"containerPort": 8080}' network=
-              [ $mode != host ] || ports=
-              [ $mode != awsvpc ] || network="--network-configuration awsvpcConfiguration={subnets=[${subnets// /,}]}"
-              aws ecs register-task-definition --family $mode --network-mode $mode --container-definitions '[{
-                "name": "site", "image": "gantry.invalid/site", "memory": 32, "portMappings": ['"$ports"'],
-                "command": ["/bin/busybox", "sh", "-c", "echo up >/index.html; exec /bin/busybox httpd -f -p 8080 -h /"]}]'
-              aws ecs create-service --service-name $mode --task-definition $mode --desired-count 3 $network \\
-                --placement-constraints type=distinctInstance
-            done
-            for scheme in internet-facing:80 internal:81; do
-              balancer=$(aws elbv2 create-load-balancer --name front${scheme#*:} --scheme ${scheme%:*} --subnets $subnets \\
-                --query 'LoadBalancers[0].LoadBalancerArn')
-              aws elbv2 create-listener --load-balancer-arn $balancer --protocol HTTP --port ${scheme#*:} \\
-                --default-actions 'Type=fixed-response,FixedResponseConfig={StatusCode=200}'
-            done
-            aws rds create-db-instance --db-instance-identifier shop --engine postgres --engine-version 17 \\
-              --db-instance-class db.t4g.micro --allocated-storage 20 --master-username app --master-user-password password1
-            aws elasticache create-replication-group --replication-group-id cache --replication-group-description cache \\
-              --engine valkey --cache-node-type cache.t4g.micro
-            aws sqs create-queue --queue-name jobs
-            """;
-
-    private static final String STATES = """
-            export AWS_DEFAULT_OUTPUT=text
-            aws ecs describe-services --services bridge host awsvpc --query 'services[].runningCount'
-            aws elbv2 describe-load-balancers --query 'LoadBalancers[].State.Code'
-            aws rds describe-db-instances --query 'DBInstances[].DBInstanceStatus'
-            aws elasticache describe-replication-groups --query 'ReplicationGroups[].Status'
-            """;
 
     private final List<Host> servers = new ArrayList<>();
     private Host client;
@@ -70,13 +34,7 @@ final class ClosedPortsIT {
                 prepare(hosts.get(number), images);
             }
             install();
-            operate(WORKLOADS);
-            SLOWLY.value(
-                    "all workloads",
-                    () -> operate(STATES).replaceAll("\\s+", " "),
-                    "3 3 3 active active available available"::equals);
-            operate(
-                    "aws sqs send-message --queue-url $(aws sqs get-queue-url --queue-name jobs --output text) --message-body job");
+            ScannedWorkloads.start(this::operate, "gantry.invalid/site", 3, SLOWLY);
 
             assertOpenPorts(List.of(53, 80, 8700));
             servers.forEach(server -> server.run("ufw", "disable"));

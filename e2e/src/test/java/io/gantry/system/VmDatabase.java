@@ -1,10 +1,6 @@
 package io.gantry.system;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gantry.common.time.Await;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -19,21 +15,12 @@ final class VmDatabase implements AutoCloseable {
     private final VmInstallation installation;
 
     /** Builds the image, restarts the node with it, and creates the instance. */
-    VmDatabase(VmInstallation installation) throws IOException, InterruptedException {
+    VmDatabase(VmInstallation installation) throws Exception {
         this.installation = installation;
-        Path directory = installation.lan.directory;
-        var built = GantryScript.packed(directory, directory.resolve("home")).run("images", "engines", "postgres");
-        assertThat(built.code()).as(built.output()).isZero();
-        assertThat(new ProcessBuilder("docker", "save", "-o", directory + "/postgres.tar", "gantry.invalid/postgres:17")
-                        .inheritIO()
-                        .start()
-                        .waitFor())
-                .isZero();
-        String image = installation.push("docker-archive:postgres.tar", "postgres");
-        installation.setOnNode("engine-images", List.of("postgres:17=" + image));
-        rds(
-                "create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro --allocated-storage=2"
-                        + " --storage-encrypted --no-publicly-accessible --backup-retention-period=0 --master-username=app --master-user-password=password");
+        installation.provideEngines(List.of("postgres:17"));
+        rds("create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro"
+                + " --allocated-storage=2 --storage-encrypted --no-publicly-accessible --backup-retention-period=0"
+                + " --master-username=app --master-user-password=password");
     }
 
     /** Waits until the instance is available, and returns its machine. */

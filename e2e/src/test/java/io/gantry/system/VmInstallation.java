@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -89,11 +90,22 @@ final class VmInstallation implements AutoCloseable {
     /** Sets a setting, and restarts the node. */
     void setOnNode(String name, Object value) {
         lan.run("sh", "-ec", """
-                sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
-                pkill -f 'control-plane --confi[g]'
-                while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
-                """, name, value.toString());
+            sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
+            pkill -f 'control-plane --confi[g]'
+            while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
+            """, name, value.toString());
         lan.run(Host.gantry("init", "--root", lan.directory.toString(), "--address", lan.address));
+    }
+
+    /** Builds the images of engines, pushes them, and restarts the node with them. */
+    void provideEngines(List<String> engines) throws Exception {
+        var images = new ArrayList<String>();
+        for (String engine : engines) {
+            EngineContainers.provideImage(engine);
+            EngineContainers.sh("docker save -o $1/engine.tar gantry.invalid/$2", lan.directory.toString(), engine);
+            images.add(engine + '=' + push("docker-archive:engine.tar", engine.replaceFirst(":.*", "")));
+        }
+        setOnNode("engine-images", images);
     }
 
     Path deb(Path program) {
@@ -112,9 +124,9 @@ final class VmInstallation implements AutoCloseable {
         String image = REGISTRY + '/' + repository + ":1";
         aws("ecr", "create-repository", "--repository-name", repository);
         lan.run("sh", "-ec", """
-                skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
-                    --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
-                """, REGISTRY, source, image);
+            skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
+                --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
+            """, REGISTRY, source, image);
         return image;
     }
 
