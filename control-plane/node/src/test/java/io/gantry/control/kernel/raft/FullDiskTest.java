@@ -130,6 +130,26 @@ class FullDiskTest {
         }
     }
 
+    @Test
+    void aNodeThatCannotStoreTheNewMembersNamesItsDisk() throws Exception {
+        try (var disks = new Disks();
+                var nodes = disks.nodes(UNWATCHED)) {
+            int leader = nodes.leader();
+            int full = nodes.follower();
+            nodes.node(full).catchUp().get(10, TimeUnit.SECONDS);
+            disks.of(full).fill();
+            // The entry still fits into the log's preallocated file.
+            assertThat(nodes.node(leader).membership().remove("n" + (6 - leader - full)))
+                    .isNull();
+            assertFull(nodes.node(full), disks.directory(full));
+
+            nodes.crash(full);
+            disks.of(full).free();
+            nodes.start(full);
+            MembershipTest.write(nodes.node(nodes.leader()), "served");
+        }
+    }
+
     private static void assertFull(RaftNode node, Path place) throws Exception {
         assertThat(node.failure().get(20, TimeUnit.SECONDS))
                 .isInstanceOf(DiskException.class)

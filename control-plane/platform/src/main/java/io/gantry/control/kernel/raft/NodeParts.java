@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
 import io.gantry.common.disk.DiskTrouble;
 import io.gantry.common.time.LoopThread;
@@ -45,6 +46,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
     final LeaderContact contact;
     final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final Path directory;
+    private volatile @Nullable IOException unwritable;
     private volatile @Nullable Consumer<@Nullable RaftPeerId> leaders;
 
     /**
@@ -138,6 +140,22 @@ final class NodeParts implements ReplicaStateMachine.Events {
                 trouble == null || cause instanceof DiskException
                         ? cause
                         : new DiskException(trouble.sentence(directory), cause));
+    }
+
+    /** Ratis gives no cause when it closes its server, as it does if it cannot store who the members are. */
+    @Override
+    public void closing() {
+        try {
+            DirectoryCheck.probe(directory);
+        } catch (IOException refused) {
+            unwritable = refused;
+        }
+    }
+
+    /** Ratis has closed its server although this node is still a member. */
+    void serverClosed() {
+        IOException cause = unwritable;
+        failed(cause != null ? cause : new IllegalStateException("Ratis has closed its server"));
     }
 
     void close() throws IOException {

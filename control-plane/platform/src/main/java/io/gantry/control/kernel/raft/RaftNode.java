@@ -103,7 +103,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         this.failover = new FastFailover(group, liveness, parts.contact, parts.deserted, config.clock(), timeout);
         this.quorum = new QuorumCheck(group, liveness, this::appenders, parts.contact, parts.loop, timeout);
         this.membership = new Membership(group, rollCall, handover);
-        this.roles = new RoleWatch(group, removal, clock().node(), parts.loop, parts.failure);
+        this.roles = new RoleWatch(group, removal, clock().node(), parts.loop, parts::serverClosed);
         this.founding =
                 new Bootstrap(group, questions, parts.founders, parts.gate, config.clock(), parts.loop, parts::failed);
         this.disk = new DiskWatch(

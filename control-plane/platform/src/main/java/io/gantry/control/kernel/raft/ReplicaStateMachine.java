@@ -84,6 +84,8 @@ public final class ReplicaStateMachine extends BaseStateMachine {
 
     /** What the node around this must know. Called on threads of Ratis that must not be held. */
     public interface Events {
+        /** Ratis is closing its server, and has not yet released the log's preallocated space. */
+        default void closing() {}
 
         /** This or another node has begun or ceased to lead. */
         void leaderMayHaveChanged(@Nullable RaftPeerId leader);
@@ -383,6 +385,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
+        events.closing();
         taker.close();
     }
 }

@@ -5,7 +5,6 @@ import io.gantry.control.kernel.log.NodeClock;
 import io.gantry.control.kernel.log.Replica.Role;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -25,7 +24,7 @@ final class RoleWatch {
     private final Removal removal;
     private final NodeClock clock;
     private final Timers loop;
-    private final CompletableFuture<Throwable> failure;
+    private final Runnable serverClosed;
     private final List<Consumer<Role>> roleListeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> memberListeners = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
@@ -36,14 +35,14 @@ final class RoleWatch {
     /**
      * A watch that does not look yet.
      *
-     * @param failure completed if Ratis has closed although this node is still a member
+     * @param serverClosed called if Ratis has closed although this node is still a member
      */
-    RoleWatch(Group group, Removal removal, NodeClock clock, Timers loop, CompletableFuture<Throwable> failure) {
+    RoleWatch(Group group, Removal removal, NodeClock clock, Timers loop, Runnable serverClosed) {
         this.group = group;
         this.removal = removal;
         this.clock = clock;
         this.loop = loop;
-        this.failure = failure;
+        this.serverClosed = serverClosed;
         this.aliveNanos = clock.nanoTime();
     }
 
@@ -84,7 +83,7 @@ final class RoleWatch {
         }
         boolean overdue = clock.nanoTime() - aliveNanos > REMOVAL_NOTICE.toNanos();
         if (!alive && overdue && !removal.removed().isDone()) {
-            failure.complete(new IllegalStateException("Ratis has closed its server"));
+            serverClosed.run();
         }
     }
 
