@@ -111,6 +111,11 @@ prepare_bench() {
         proxy)
             require_commands haproxy:haproxy wrk:wrk openssl:openssl
             ;;
+        deploy)
+            require_commands haproxy:haproxy nft:nftables
+            require_engine
+            start_dockerd
+            ;;
         network)
             require_commands iperf3:iperf3
             require_engine

@@ -1,5 +1,5 @@
 // The application of examples/notes, with its database, cache and bucket: npx cdk deploy --app 'node database.js'
-const { App, CfnOutput, Duration, RemovalPolicy, Stack } = require('aws-cdk-lib');
+const { App, CfnOutput, RemovalPolicy, Stack } = require('aws-cdk-lib');
 const ec2 = require('aws-cdk-lib/aws-ec2');
 const ecs = require('aws-cdk-lib/aws-ecs');
 const patterns = require('aws-cdk-lib/aws-ecs-patterns');
@@ -51,8 +51,6 @@ const web = new patterns.ApplicationLoadBalancedFargateService(stack, 'Web', {
     secrets: { PGHOST: secret('host'), PGDATABASE: secret('dbname'), PGUSER: secret('username'), PGPASSWORD: secret('password') },
   },
 });
-web.targetGroup.configureHealthCheck({ interval: Duration.seconds(10), healthyThresholdCount: 2 });
-web.targetGroup.setAttribute('deregistration_delay.timeout_seconds', '5');
 database.connections.allowDefaultPortFrom(web.service);
 cacheGroup.connections.allowFrom(web.service, ec2.Port.tcp(6379));
 bucket.grantReadWrite(web.taskDefinition.taskRole);

@@ -1,6 +1,5 @@
 # The zone with most tasks of the quickstart's service is lost for 15 seconds.
-# In the quickstart, it passes with two tasks, and fails with one. On several machines, a lost task is
-# silent, so its requests time out until the health check of its target group has failed.
+# In the quickstart, it passes with two tasks, and fails with one.
 name: zone-loss
 service: hello
 load:

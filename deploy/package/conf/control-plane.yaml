@@ -174,7 +174,10 @@ data-dir: /var/lib/gantry/control-plane
 #functions:
 #  - approve=http://10.0.0.9:8080/approve
 
-# "aws" makes target tracking wait for 3 and 15 one-minute datapoints. The same on all nodes.
+# "aws" makes deployments, load balancers and autoscaling wait for AWS's timers. The same on all nodes.
+#timing: fast
+
+# The same for target tracking alone, which then waits for 3 and 15 one-minute datapoints. The default is that of timing.
 #scaling-timing: fast
 
 # The Prometheus that answers the PromQL queries of alarms and scaling policies, and the accounts

@@ -46,16 +46,11 @@ resource "aws_lb" "this" {
 }
 
 resource "aws_lb_target_group" "this" {
-  name                 = var.name
-  vpc_id               = module.network.vpc_id
-  target_type          = "ip"
-  protocol             = "HTTP"
-  port                 = 8080
-  deregistration_delay = 5
-
-  health_check {
-    interval = 10
-  }
+  name        = var.name
+  vpc_id      = module.network.vpc_id
+  target_type = "ip"
+  protocol    = "HTTP"
+  port        = 8080
 }
 
 resource "aws_lb_listener" "this" {

@@ -8,19 +8,11 @@ resource "aws_lb" "main" {
 }
 
 resource "aws_lb_target_group" "site" {
-  name                 = var.name
-  vpc_id               = aws_vpc.main.id
-  target_type          = "ip"
-  protocol             = "HTTP"
-  port                 = 8080
-  deregistration_delay = 5
-
-  health_check {
-    interval            = 5
-    timeout             = 2
-    healthy_threshold   = 2
-    unhealthy_threshold = 2
-  }
+  name        = var.name
+  vpc_id      = aws_vpc.main.id
+  target_type = "ip"
+  protocol    = "HTTP"
+  port        = 8080
 }
 
 resource "aws_lb_listener" "https" {

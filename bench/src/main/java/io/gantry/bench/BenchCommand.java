@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             FootprintBench.class,
             FailoverBench.class,
             StartBench.class,
+            DeployBench.class,
             ScaleBench.class,
             LogsBench.class,
             MetricsBench.class,

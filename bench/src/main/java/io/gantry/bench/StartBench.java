@@ -2,6 +2,7 @@ package io.gantry.bench;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ContainerSpec;
+import com.github.dockerjava.api.model.UpdateOrder;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "start",
         description = {
             "Measure how fast containers start on the local Docker.",
-            "Covers service creation, deployment, and replacement of killed containers. Compares with the Docker API and Docker Swarm."
+            "Covers service creation, deployment, and replacement of killed containers. Compares with the Docker API"
+                    + " and Docker Swarm."
         })
 final class StartBench implements Callable<Integer> {
     /** Made by the program, of this machine's own busybox. */
@@ -69,7 +71,7 @@ final class StartBench implements Callable<Integer> {
             api.ask(new ApiRequest("DeleteService", named("hello").put("force", true)));
             prepare(api);
             InspectContainerResponse like = warmUp(engine, api);
-            var swarm = new Swarm(scratch, engine, container(engine), (long) MEMORY_MIB << 20);
+            var swarm = new Swarm(scratch, engine, container(engine), (long) MEMORY_MIB << 20, UpdateOrder.STOP_FIRST);
             for (int count : tasks) {
                 Times times = start(count, like, engine, api, swarm);
                 String what = "%d started, beside ".formatted(count);

@@ -15,9 +15,13 @@ import com.github.dockerjava.api.model.ServiceRestartPolicy;
 import com.github.dockerjava.api.model.ServiceSpec;
 import com.github.dockerjava.api.model.SwarmInfo;
 import com.github.dockerjava.api.model.SwarmSpec;
+import com.github.dockerjava.api.model.Task;
 import com.github.dockerjava.api.model.TaskSpec;
+import com.github.dockerjava.api.model.TaskState;
 import com.github.dockerjava.api.model.UpdateConfig;
 import com.github.dockerjava.api.model.UpdateOrder;
+import java.util.List;
+import java.util.Objects;
 
 /** A service of Docker Swarm, on this machine's engine alone. */
 final class Swarm {
@@ -28,6 +32,7 @@ final class Swarm {
     private final String service;
     private final ContainerSpec container;
     private final long memoryBytes;
+    private final UpdateConfig updating;
     private int replicas;
     private int updates;
 
@@ -36,8 +41,10 @@ final class Swarm {
      *
      * @param container whose image is named by its id, as Swarm would ask a registry for others
      */
-    Swarm(Scratch scratch, ContainerEngine engine, ContainerSpec container, long memoryBytes) {
+    Swarm(Scratch scratch, ContainerEngine engine, ContainerSpec container, long memoryBytes, UpdateOrder order) {
         client = engine.client();
+        // All tasks at once, and no time to watch them afterwards.
+        updating = new UpdateConfig().withParallelism(AT_ONCE).withOrder(order).withMonitor(1L);
         this.container = container;
         this.memoryBytes = memoryBytes;
         SwarmInfo swarm = client.infoCmd().exec().getSwarm();
@@ -62,7 +69,6 @@ final class Swarm {
         }
     }
 
-    /** As Gantry does it here: whatever is to go goes first, all at once, and nothing waits. */
     private ServiceSpec spec() {
         var tasks = new TaskSpec()
                 .withContainerSpec(container)
@@ -76,7 +82,7 @@ final class Swarm {
                 .withTaskTemplate(tasks)
                 .withMode(new ServiceModeConfig()
                         .withReplicated(new ServiceReplicatedModeOptions().withReplicas(replicas)))
-                .withUpdateConfig(new UpdateConfig().withParallelism(AT_ONCE).withOrder(UpdateOrder.STOP_FIRST));
+                .withUpdateConfig(updating);
     }
 
     void scale(int count) {
@@ -88,6 +94,16 @@ final class Swarm {
     void update() {
         updates++;
         apply();
+    }
+
+    /** Whether exactly the wanted tasks run, all of the latest update. A task runs once it is healthy. */
+    boolean isDeployed() {
+        List<Task> running = client.listTasksCmd().withServiceFilter(service).exec().stream()
+                .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
+                .toList();
+        return running.size() == replicas
+                && running.stream()
+                        .allMatch(task -> Objects.equals(task.getSpec().getForceUpdate(), updates));
     }
 
     private void apply() {

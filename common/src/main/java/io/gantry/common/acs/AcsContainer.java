@@ -51,6 +51,8 @@ public record AcsContainer(
         @Nullable Boolean privileged,
         List<String> networkInterfaceNames,
         List<String> credentialSpecs) {
+    /** The Docker label of a container whose health command runs only at its interval. */
+    public static final String AWS_TIMING_LABEL = "io.gantry.aws-timing";
 
     public AcsContainer {
         requireNonNull(name, "container name");

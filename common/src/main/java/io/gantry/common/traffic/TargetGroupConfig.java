@@ -24,6 +24,9 @@ public record TargetGroupConfig(
      */
     public static final String HOLD_REQUESTS = "gantry.hold_requests";
 
+    /** The attribute by which a data plane goes by the group's health checks and deregistration delay alone. */
+    public static final String AWS_TIMING = "gantry.aws_timing";
+
     /**
      * A registered target.
      *

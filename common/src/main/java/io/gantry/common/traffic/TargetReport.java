@@ -12,4 +12,15 @@ public record TargetReport(
         String key,
         boolean healthy,
         @Nullable String reason,
-        @Nullable String description) {}
+        @Nullable String description) {
+    private static final String IDLE = "Target.Idle";
+
+    /** Says that a draining target has no request or connection left, and will get no new one. */
+    public static TargetReport idle(String key) {
+        return new TargetReport(key, false, IDLE, null);
+    }
+
+    public boolean saysIdle() {
+        return IDLE.equals(reason);
+    }
+}

@@ -124,35 +124,9 @@ record SampleBalancer(ApiClient api, String arn, String groupArn, String url) {
     }
 
     private static QueryReply createGroup(ApiClient api, String vpc) {
-        QueryReply group = api.callElb(
+        return api.callElb(
                 "CreateTargetGroup",
-                Map.of(
-                        "Name",
-                        NAME,
-                        "VpcId",
-                        vpc,
-                        "TargetType",
-                        "instance",
-                        "Protocol",
-                        "HTTP",
-                        "Port",
-                        "80",
-                        "HealthCheckIntervalSeconds",
-                        "5",
-                        "HealthCheckTimeoutSeconds",
-                        "4",
-                        "HealthyThresholdCount",
-                        "2"));
-        api.callElb(
-                "ModifyTargetGroupAttributes",
-                Map.of(
-                        "TargetGroupArn",
-                        group.first("TargetGroupArn"),
-                        "Attributes.member.1.Key",
-                        "deregistration_delay.timeout_seconds",
-                        "Attributes.member.1.Value",
-                        "2"));
-        return group;
+                Map.of("Name", NAME, "VpcId", vpc, "TargetType", "instance", "Protocol", "HTTP", "Port", "80"));
     }
 
     /** The balancer's state, with the reason why it does not serve. */

@@ -14,6 +14,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,8 +44,10 @@ final class Balancer {
     final Set<Timed> timed = new HashSet<>();
     final PooledConnections pooled = new PooledConnections();
     final QueuedUploads uploads = new QueuedUploads();
+    final Reachability reachability = new Reachability(this);
 
-    @Nullable AccessLog accessLog;
+    @Nullable
+    AccessLog accessLog;
 
     private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
@@ -111,8 +114,13 @@ final class Balancer {
         leaving.forEach(arn -> Objects.requireNonNull(groups.remove(arn)).close());
     }
 
+    Collection<TargetGroup> groups() {
+        return groups.values();
+    }
+
     /** Picks the group that the token names if the action still has it, or else one by weight. */
-    @Nullable TargetGroup group(Forward forward, @Nullable String stickyToken) {
+    @Nullable
+    TargetGroup group(Forward forward, @Nullable String stickyToken) {
         if (stickyToken != null) {
             for (Weighted each : forward.groups()) {
                 TargetGroup group = groups.get(each.targetGroupArn());

@@ -24,6 +24,10 @@ final class Exchange implements Upstream.User {
     /** Null without an access log. */
     final @Nullable AccessLogEntry entry;
 
+    /** Null unless the request goes to a target. */
+    @Nullable
+    Forwarding forwarding;
+
     /** Runs once, however the exchange ends. */
     Runnable onFinish = () -> {};
 
@@ -71,6 +75,18 @@ final class Exchange implements Upstream.User {
         activeMillis = Balancer.nowMillis();
     }
 
+    /** When bytes last passed in either direction. */
+    long activeMillis() {
+        return activeMillis;
+    }
+
+    @Override
+    public void targetUnreachable() {
+        if (forwarding != null) {
+            forwarding.leaveTarget();
+        }
+    }
+
     boolean isFinished() {
         return finished;
     }
@@ -83,6 +99,8 @@ final class Exchange implements Upstream.User {
             } else {
                 respond(status);
             }
+        } else if (forwarding != null) {
+            forwarding.checkTarget(nowMillis);
         }
     }
 

@@ -21,14 +21,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams one request to a target and its response back. It tries again only if no target can have seen the request, or
- * if a pooled connection closed under an idempotent request without a body. Service Connect also tries such a request
- * on another target after a reset or status 503.
+ * if an idempotent request without a body has lost its pooled connection or its target. Service Connect also tries such
+ * a request on another target after a reset or status 503.
  */
 final class Forwarding {
     private static final int MAX_ATTEMPTS = 5;
     private static final int HTTP2_CANCEL = 8;
+
+    /** With the balancer's timer, an attempt to connect lasts from 500 to 750 ms. */
+    private static final int MAX_CONNECTING_TICKS = 3;
+
+    /** When the kernel retransmits what a silent target has not acknowledged. */
+    private static final long MIN_RETRANSMIT_MILLIS = 200;
+
+    private static final long MAX_RETRANSMIT_MILLIS = 2_000;
+
+    /** After this silence, a request that cannot be repeated is not entrusted to a pooled connection. */
+    private static final long MAX_UNHEARD_MILLIS = 1_500;
+
     private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
 
+    private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
     private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
     private final Exchange exchange;
@@ -45,6 +58,7 @@ final class Forwarding {
     private @Nullable Upstream target;
     private @Nullable HttpClientRequest outbound;
     private int attempts;
+    private int connectingTicks;
     private boolean headSent;
     private boolean bodySent;
 
@@ -98,6 +112,7 @@ final class Forwarding {
             exchange.entry.targetGroupArn = group.config().arn();
             exchange.entry.traceId = headers.get("X-Amzn-Trace-Id");
         }
+        exchange.forwarding = this;
         exchange.onFinish = this::finished;
         exchange.timeoutStatus = () -> outbound != null && !requestEnded && !upload.isQueued() ? 408 : 504;
         upload.start();
@@ -115,7 +130,7 @@ final class Forwarding {
     /** Responds with the given status if no target is left to try. */
     private void attempt(int status) {
         releaseTarget();
-        Upstream chosen = ++attempts > (group.endpoint == null ? MAX_ATTEMPTS : ServiceConnectGroup.MAX_ATTEMPTS)
+        Upstream chosen = ++attempts > maxAttempts()
                 ? null
                 : group.pick(
                         unreachable,
@@ -136,14 +151,74 @@ final class Forwarding {
         String uri = request.uri().startsWith("/")
                 ? request.uri()
                 : request.path() + (request.query() == null ? "" : "?" + request.query());
-        chosen.request(request.method(), uri).onComplete(opened -> send(chosen, opened), failure -> {
-            if (!exchange.isFinished()) {
-                group.traffic().increment(Counter.TARGET_CONNECTION_ERRORS);
-                group.observe(chosen, false);
-                unreachable.add(chosen);
-                attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
+        int number = attempts;
+        connectingTicks = 0;
+        chosen.request(request.method(), uri, needsNewConnection(chosen))
+                .onComplete(
+                        opened -> {
+                            if (number == attempts) {
+                                send(chosen, opened);
+                            } else {
+                                cancel(opened.exceptionHandler(Sockets::logFailure), false);
+                            }
+                        },
+                        failure -> {
+                            if (number == attempts && !exchange.isFinished()) {
+                                notConnected(chosen, failure instanceof ConnectTimeoutException ? 504 : 502);
+                            }
+                        });
+    }
+
+    private int maxAttempts() {
+        return group.endpoint == null ? MAX_ATTEMPTS : ServiceConnectGroup.MAX_ATTEMPTS;
+    }
+
+    /** Only a handshake shows that the target's machine is still there. */
+    private boolean needsNewConnection(Upstream chosen) {
+        return exchange.activeMillis() - chosen.heardMillis > MAX_UNHEARD_MILLIS
+                && !SAFE.contains(request.method().name())
+                && group.canTakeOutTargets();
+    }
+
+    private void notConnected(Upstream chosen, int status) {
+        group.traffic().increment(Counter.TARGET_CONNECTION_ERRORS);
+        group.observe(chosen, false);
+        group.suspect(chosen);
+        unreachable.add(chosen);
+        attempt(status);
+    }
+
+    /** Notices a target that has gone silent; called on each tick of the balancer's timer. */
+    void checkTarget(long nowMillis) {
+        Upstream current = target;
+        if (current == null || answered) {
+            return;
+        }
+        if (outbound == null) {
+            if (++connectingTicks == MAX_CONNECTING_TICKS && hasAlternative(current)) {
+                notConnected(current, 504);
             }
-        });
+            return;
+        }
+        long waited = nowMillis - exchange.activeMillis();
+        if (waited >= MIN_RETRANSMIT_MILLIS
+                && waited < MAX_RETRANSMIT_MILLIS
+                && TcpInfo.isRetransmitting(Sockets.channel(outbound.connection()))) {
+            group.suspect(current);
+        }
+    }
+
+    /** Moves the request from an unreachable target to another, if it may be sent again. */
+    void leaveTarget() {
+        Upstream current = target;
+        if (current != null && !answered && (outbound == null || isRepeatable()) && hasAlternative(current)) {
+            unreachable.add(current);
+            attempt(504);
+        }
+    }
+
+    private boolean hasAlternative(Upstream current) {
+        return attempts < maxAttempts() && group.hasAlternative(current, unreachable);
     }
 
     private void send(Upstream chosen, HttpClientRequest opened) {
@@ -273,6 +348,7 @@ final class Forwarding {
 
         answered = true;
         exchange.touch();
+        chosen.heardMillis = exchange.activeMillis();
         if (!relay.copyHead()) {
             relay.fail();
             return;
@@ -352,8 +428,14 @@ final class Forwarding {
             if (targetCloses || !upgrades.isEmpty()) {
                 sent.connection().close();
             }
-        } else if (sent.version() == HttpVersion.HTTP_2) {
-            if (!headSent) {
+        } else {
+            cancel(sent, headSent);
+        }
+    }
+
+    private static void cancel(HttpClientRequest sent, boolean begun) {
+        if (sent.version() == HttpVersion.HTTP_2) {
+            if (!begun) {
                 // Vert.x's pool never gets back the place of a stream that has not begun.
                 sent.headers().clear();
                 sent.setMethod(HttpMethod.OPTIONS).setURI("*").setChunked(true).writeHead();

@@ -30,8 +30,13 @@ final class Http1Pool {
         this.connector = connector;
     }
 
-    Future<HttpClientRequest> request(HttpMethod method, String uri) {
-        for (Member member = idle.pollLast(); member != null; member = idle.pollLast()) {
+    Future<HttpClientRequest> request(HttpMethod method, String uri, boolean fresh) {
+        if (fresh && !idle.isEmpty()) {
+            // The new connection takes its place, so that the pool does not grow.
+            Sockets.closeNow(idle.remove().connection);
+        }
+        while (!fresh && !idle.isEmpty()) {
+            Member member = idle.removeLast();
             if (member.isUsable() && member.connection.isValid()) {
                 return member.request(method, uri);
             }

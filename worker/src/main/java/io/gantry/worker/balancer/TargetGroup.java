@@ -9,6 +9,7 @@ import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.CheckResult;
 import io.gantry.worker.balancer.core.EligibleTargets;
 import io.gantry.worker.balancer.core.ExtendedTurns;
+import io.gantry.worker.balancer.core.HealthState;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
@@ -29,7 +30,11 @@ final class TargetGroup {
     /** Lets requests finish that began just before a target with no deregistration delay left. */
     private static final long REMOVAL_GRACE_MILLIS = 2_000;
 
-    private static final long EXTRA_CHECK_MILLIS = 250;
+    private static final long MIN_EARLY_CHECK_MILLIS = 200;
+    private static final long MAX_EARLY_CHECK_MILLIS = 2_000;
+
+    /** A target that has never passed a check by then is not starting any more. */
+    private static final long MAX_STARTING_MILLIS = 30 * 60_000;
 
     final String token;
     final HeldRequests held;
@@ -48,6 +53,7 @@ final class TargetGroup {
     private TargetChoice choice;
     private List<Target> applied = List.of();
     private long turn;
+    private boolean actsEarly;
 
     /** Whether no target has been healthy since the group had none. */
     private boolean cold = true;
@@ -70,6 +76,7 @@ final class TargetGroup {
         config = wanted;
         attributes = new Attributes(wanted.attributes());
         choice = TargetChoice.of(attributes);
+        actsEarly = !attributes.flag(TargetGroupConfig.AWS_TIMING, false);
         if (checkChanged) {
             List.copyOf(checkTimers.keySet()).forEach(upstream -> {
                 stopChecks(upstream);
@@ -109,8 +116,13 @@ final class TargetGroup {
         } else if (!checkTimers.containsKey(upstream)) {
             scheduleCheck(upstream, 1);
         }
-        if (known == null && holdsRequests()) {
-            checkUntilReady(upstream);
+        if (endpoint != null) {
+            return;
+        }
+        if (target.draining() && actsEarly) {
+            upstream.whenIdle(() -> balancer.report(target.key(), TargetReport.idle(target.key())));
+        } else if (known == null && !target.healthy()) {
+            checkEarly(upstream, Balancer.nowMillis());
         }
     }
 
@@ -135,22 +147,32 @@ final class TargetGroup {
         return cold && attributes.flag(TargetGroupConfig.HOLD_REQUESTS, false);
     }
 
-    /** Checks a new target often while requests wait. Only a success counts. */
-    private void checkUntilReady(Upstream upstream) {
-        if (!holdsRequests() || upstream.isRemoved() || upstream.draining()) {
-            return;
-        }
-        Runnable again = () -> balancer.after(EXTRA_CHECK_MILLIS, _ -> checkUntilReady(upstream));
-        if (held.isEmpty()) {
-            again.run();
-            return;
-        }
-        HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
-            if (result.passed() && !upstream.isRemoved()) {
-                onCheck(upstream, result);
+    /** Checks a new target often, until it first passes. Only a success counts, and it needs no threshold. */
+    private void checkEarly(Upstream upstream, long sinceMillis) {
+        long age = Balancer.nowMillis() - sinceMillis;
+        long delay = held.isEmpty()
+                ? Math.clamp(age / 20, MIN_EARLY_CHECK_MILLIS, MAX_EARLY_CHECK_MILLIS)
+                : MIN_EARLY_CHECK_MILLIS;
+        balancer.after(delay, _ -> {
+            if (!isStarting(upstream) || age > MAX_STARTING_MILLIS || !(actsEarly || holdsRequests())) {
+                return;
             }
-            again.run();
+            if (!actsEarly && held.isEmpty()) {
+                checkEarly(upstream, sinceMillis);
+                return;
+            }
+            HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
+                if (result.passed() && isStarting(upstream)) {
+                    setHealth(upstream, HealthState.INITIAL.after(result, config.healthCheck()));
+                } else {
+                    checkEarly(upstream, sinceMillis);
+                }
+            });
         });
+    }
+
+    private static boolean isStarting(Upstream upstream) {
+        return !upstream.hasPassed && !upstream.isRemoved() && !upstream.draining();
     }
 
     /** Stops the checks; traffic under way continues. */
@@ -201,12 +223,34 @@ final class TargetGroup {
         return eligible.all(choice).size();
     }
 
+    /** The caller must neither change nor keep the list. */
+    List<Upstream> eligibleTargets() {
+        return eligible.all(choice);
+    }
+
+    /** Whether a target that does not accept connections is avoided before its health checks fail. */
+    boolean canTakeOutTargets() {
+        return actsEarly && config.protocol() != Protocol.UDP && eligibleCount() > 1;
+    }
+
+    void suspect(Upstream upstream) {
+        balancer.reachability.suspect(this, upstream);
+    }
+
+    /** Whether traffic need not wait for a target, because another one is reachable and has not been tried. */
+    boolean hasAlternative(Upstream current, List<Upstream> tried) {
+        return actsEarly
+                && eligibleTargets().stream()
+                        .anyMatch(each -> !each.equals(current) && !each.unreachable && !tried.contains(each));
+    }
+
     /** Picks a target that has not been tried, by the client's token or address if the group is sticky. */
-    @Nullable Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
+    @Nullable
+    Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
         Predicate<Upstream> untried = each -> !tried.contains(each);
-        Upstream chosen = endpoint == null
-                ? null
-                : pick(untried.and(each -> !endpoint.isEjected(each)), tried.isEmpty(), stickyToken, clientAddress);
+        Predicate<Upstream> preferred =
+                each -> !each.unreachable && !tried.contains(each) && (endpoint == null || !endpoint.isEjected(each));
+        Upstream chosen = pick(preferred, tried.isEmpty(), stickyToken, clientAddress);
         return chosen != null ? chosen : pick(untried, tried.isEmpty(), stickyToken, clientAddress);
     }
 
@@ -283,13 +327,21 @@ final class TargetGroup {
     }
 
     private void onCheck(Upstream upstream, CheckResult result) {
+        if (upstream.healthy() && result.equals(CheckResult.TIMEOUT)) {
+            suspect(upstream);
+        }
+        setHealth(upstream, upstream.health.after(result, config.healthCheck()));
+    }
+
+    private void setHealth(Upstream upstream, HealthState health) {
         boolean wasHealthy = upstream.healthy();
         CheckResult before = upstream.health.verdict();
-        upstream.health = upstream.health.after(result, config.healthCheck());
-        CheckResult verdict = upstream.health.verdict();
+        upstream.health = health;
+        CheckResult verdict = health.verdict();
         if (verdict == null || verdict.equals(before)) {
             return;
         }
+        upstream.hasPassed |= verdict.passed();
         String key = upstream.target.key();
         balancer.report(key, new TargetReport(key, verdict.passed(), verdict.reason(), verdict.description()));
         startSlowly(upstream, wasHealthy);

@@ -113,16 +113,23 @@ final class TcpFrontend implements Frontend {
         }
         tried.add(target);
         tunnel.use(target);
+        boolean hasAlternative = tried.size() < MAX_ATTEMPTS && group.hasAlternative(target, tried);
         target.network
                 .connect(
                         target.target.address(),
                         target.target.port(),
                         preface,
                         group.config().protocol() == Protocol.TLS,
-                        target.connectTimeoutMillis)
+                        hasAlternative ? Reachability.CONNECT_TIMEOUT_MILLIS : target.connectTimeoutMillis)
                 .andThen(result -> group.observe(target, result.succeeded()))
                 .onComplete(
-                        connected -> tunnel.attach(Sockets.channel(connected)),
-                        _ -> connect(tunnel, group, clientAddress, preface, tried));
+                        connected -> {
+                            target.heardMillis = Balancer.nowMillis();
+                            tunnel.attach(Sockets.channel(connected));
+                        },
+                        _ -> {
+                            group.suspect(target);
+                            connect(tunnel, group, clientAddress, preface, tried);
+                        });
     }
 }

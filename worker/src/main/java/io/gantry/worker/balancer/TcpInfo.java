@@ -1,6 +1,7 @@
 package io.gantry.worker.balancer;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.netty.channel.Channel;
@@ -12,11 +13,16 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.channels.SelectableChannel;
+import java.util.function.ToIntFunction;
 
-/** Reads Linux's {@code struct tcp_info}, where alone a process sees its peer's keepalive probes. */
+/**
+ * Reads Linux's {@code struct tcp_info}, where alone a process sees its peer's keepalive probes and its own
+ * retransmissions.
+ */
 final class TcpInfo {
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
+    private static final int RETRANSMITS_OFFSET = 2;
     private static final int SEGS_IN_OFFSET = 140;
     private static final int SIZE = SEGS_IN_OFFSET + Integer.BYTES;
 
@@ -30,6 +36,15 @@ final class TcpInfo {
 
     /** Counts segments with and without data; 0 if the channel is closed or the count unavailable. */
     static int segmentsReceived(Channel channel) {
+        return read(channel, info -> info.get(JAVA_INT, SEGS_IN_OFFSET));
+    }
+
+    /** Whether the peer has not acknowledged data in time. One that merely does not read has. */
+    static boolean isRetransmitting(Channel channel) {
+        return read(channel, info -> info.get(JAVA_BYTE, RETRANSMITS_OFFSET)) != 0;
+    }
+
+    private static int read(Channel channel, ToIntFunction<MemorySegment> field) {
         if (!channel.isOpen()) {
             return 0;
         }
@@ -37,7 +52,7 @@ final class TcpInfo {
             MemorySegment info = arena.allocate(SIZE, Long.BYTES);
             int result = (int) GETSOCKOPT.invokeExact(
                     descriptor(channel), IPPROTO_TCP, TCP_INFO, info, arena.allocateFrom(JAVA_INT, SIZE));
-            return result == 0 ? info.get(JAVA_INT, SEGS_IN_OFFSET) : 0;
+            return result == 0 ? field.applyAsInt(info) : 0;
         } catch (Throwable unavailable) {
             Sockets.logFailure(unavailable);
             return 0;

@@ -23,6 +23,9 @@ final class Upstream implements TargetChoice.Candidate {
     /** A request, connection or flow that uses a target. */
     interface User {
         void abort();
+
+        /** Its target has stopped accepting connections. */
+        default void targetUnreachable() {}
     }
 
     final Network network;
@@ -30,6 +33,18 @@ final class Upstream implements TargetChoice.Candidate {
     Target target;
     HealthState health = HealthState.INITIAL;
     long slowStartSinceMillis;
+
+    /** Whether its health checks have ever found it healthy. */
+    boolean hasPassed;
+
+    /** When it last responded or accepted a connection. */
+    long heardMillis;
+
+    /** Whether {@link Reachability} is checking it. */
+    boolean suspected;
+
+    boolean unreachable;
+    private @Nullable Runnable onIdle;
     private final String token;
     private final boolean tls;
     private final boolean http2;
@@ -54,8 +69,10 @@ final class Upstream implements TargetChoice.Candidate {
         return "HTTP2".equals(group.protocolVersion()) || "GRPC".equals(group.protocolVersion());
     }
 
-    /** Takes a pooled connection or makes one; nothing is sent yet. */
-    Future<HttpClientRequest> request(HttpMethod method, String uri) {
+    /**
+     * Takes a pooled connection, unless it should be a {@code fresh} one of HTTP/1, or makes one; nothing is sent yet.
+     */
+    Future<HttpClientRequest> request(HttpMethod method, String uri, boolean fresh) {
         if (http2) {
             return network.call(vertx -> {
                 if (http2Pool == null) {
@@ -67,7 +84,7 @@ final class Upstream implements TargetChoice.Candidate {
         if (http1Pool == null) {
             http1Pool = new Http1Pool(() -> client().connect(network, target.address(), target.port()));
         }
-        return http1Pool.request(method, Uris.forUtf8Encoder(uri));
+        return http1Pool.request(method, Uris.forUtf8Encoder(uri), fresh);
     }
 
     private TargetClient client() {
@@ -81,11 +98,28 @@ final class Upstream implements TargetChoice.Candidate {
     void release(User user) {
         users.remove(user);
         closeIfUnused();
+        if (onIdle != null) {
+            whenIdle(onIdle);
+        }
+    }
+
+    /** Runs an action once, as soon as the target has no user. */
+    void whenIdle(Runnable action) {
+        onIdle = users.isEmpty() ? null : action;
+        if (users.isEmpty()) {
+            action.run();
+        }
+    }
+
+    void takeOut() {
+        unreachable = true;
+        List.copyOf(users).forEach(User::targetUnreachable);
     }
 
     /** Closes the pool once the traffic under way has ended. */
     void remove() {
         removed = true;
+        onIdle = null;
         closeIfUnused();
     }
 

@@ -62,6 +62,7 @@ public final class BalancerHost implements AutoCloseable {
     private boolean started;
     private boolean exited;
     private boolean polling;
+    private boolean wasReplacing;
     private long nextStartNanos = System.nanoTime();
     private long nextTouchNanos = System.nanoTime();
 
@@ -259,9 +260,11 @@ public final class BalancerHost implements AutoCloseable {
                 .computeIfAbsent(processes.reporting(), DataPlaneFiles::statusFile)
                 .read();
         Status latest = Objects.requireNonNullElse(status, Status.NONE);
-        if (latest == reported) {
+        boolean replacing = !processes.isOver();
+        if (latest == reported && replacing == wasReplacing) {
             return;
         }
+        wasReplacing = replacing;
         var all = new ArrayList<BalancerNodeReport>();
         for (BalancerNode node : balancerNodes) {
             String error = wiringErrors.get(node.id());
@@ -270,6 +273,7 @@ public final class BalancerHost implements AutoCloseable {
             } else if (status != null) {
                 status.nodes().stream()
                         .filter(each -> each.id().equals(node.id()))
+                        .map(each -> replacing ? withoutIdleTargets(each) : each)
                         .forEach(all::add);
             } else if (exited) {
                 all.add(new BalancerNodeReport(
@@ -278,6 +282,14 @@ public final class BalancerHost implements AutoCloseable {
         }
         reported = latest;
         reports.accept(new GantryBalancerMessage(all));
+    }
+
+    /** The other process of an upgrade may still use them. */
+    private static BalancerNodeReport withoutIdleTargets(BalancerNodeReport report) {
+        return new BalancerNodeReport(
+                report.id(),
+                report.error(),
+                report.targets().stream().filter(target -> !target.saysIdle()).toList());
     }
 
     /** Leaves the process running. */

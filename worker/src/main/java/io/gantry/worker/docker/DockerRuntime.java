@@ -81,6 +81,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     private final DockerWatch watch;
     private final @Nullable PodmanHealthChecks healthChecks;
+    private final EarlyHealthChecks earlyChecks;
     private final DockerStats stats;
     private final DockerStreams streams;
     private final DockerGuards guards;
@@ -129,6 +130,7 @@ public final class DockerRuntime implements ContainerRuntime {
         cleaner = new DockerCleaner(client, settings, memory, pulls);
         watch = new DockerWatch(client, settings.agentId(), events.andThen(calls::observe));
         healthChecks = kind == ContainerEngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
+        earlyChecks = new EarlyHealthChecks(client);
         stats = new DockerStats(client, kernel);
 
         guards = new DockerGuards(client, settings.agentId());
@@ -238,8 +240,14 @@ public final class DockerRuntime implements ContainerRuntime {
         stats.recordPid(now);
         firelens.observe(now);
         storage.observe(now);
-        FoundContainer found = healthChecks == null ? null : DockerFacts.found(now);
-        if (healthChecks != null && found != null && found.facts() != null && found.exit() == null) {
+        FoundContainer found = DockerFacts.found(now);
+        if (found == null || found.facts() == null || found.exit() != null) {
+            return;
+        }
+        earlyChecks.schedule(
+                now,
+                () -> events.accept(new AgentEvent.HealthChanged(found.key(), AgentEvent.Health.HEALTHY, null, 0)));
+        if (healthChecks != null) {
             healthChecks.schedule(now, () -> watch.reportHealth(found.key(), found.runtimeId()));
         }
     }
@@ -459,6 +467,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
+        earlyChecks.close();
         if (healthChecks != null) {
             healthChecks.close();
         }

@@ -70,7 +70,8 @@ final class RunningContainers {
     }
 
     /** The run of exactly this container; null for one of another incarnation, or that ended. */
-    @Nullable Run of(ContainerKey key, String id) {
+    @Nullable
+    Run of(ContainerKey key, String id) {
         Run run = runs.get(key);
         return run == null || !run.id().equals(id) ? null : run;
     }
@@ -188,6 +189,10 @@ final class RunningContainers {
             case "unhealthy" -> Health.UNHEALTHY;
             default -> Health.UNKNOWN;
         };
+        if (health == Health.UNKNOWN) {
+            // An early check may have passed.
+            return;
+        }
         var outputs = state.getLog();
         HealthStateLog last = outputs == null || outputs.isEmpty() ? null : outputs.getLast();
         Long exitCode = last == null ? null : last.getExitCodeLong();

@@ -62,6 +62,7 @@ public record ControlPlaneConfig(
         String account,
         Auth auth,
         Iam iam,
+        Timing timing,
         Timing scalingTiming,
         @Nullable String dnsDomain,
         List<String> skippedTypes,
@@ -127,7 +128,8 @@ public record ControlPlaneConfig(
             }
             settings.refuseRemoved(
                     "WORKER_ON_RETURN",
-                    "In place of stop-returned, set \"fencing: all\". In place of keep-returned, tag each service that must not be fenced with gantry:fencing=off");
+                    "In place of stop-returned, set \"fencing: all\". In place of keep-returned, tag each service that"
+                            + " must not be fenced with gantry:fencing=off");
             Fencing fencing = settings.choice("FENCING", Fencing.class, DEFAULT.fencing);
             return new Losses(disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, fencing);
         }
@@ -225,6 +227,7 @@ public record ControlPlaneConfig(
             settings.refuse("ACCOUNT", "expected 12 digits, not '" + account + "'");
         }
         List<HostGuarantee> required = settings.list("REQUIRED_GUARANTEES", HostGuarantee::parse);
+        Timing timing = settings.choice("TIMING", Timing.class, Timing.FAST);
         return new ControlPlaneConfig(
                 node,
                 peers,
@@ -235,7 +238,8 @@ public record ControlPlaneConfig(
                 account,
                 settings.choice("AUTH", Auth.class, Auth.SIGV4),
                 settings.choice("IAM", Iam.class, Iam.LENIENT),
-                settings.choice("SCALING_TIMING", Timing.class, Timing.FAST),
+                timing,
+                settings.choice("SCALING_TIMING", Timing.class, timing),
                 dnsDomain(settings),
                 settings.list("SKIPPED_RESOURCE_TYPES", ControlPlaneConfig::resourceType),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
@@ -329,15 +333,17 @@ public record ControlPlaneConfig(
     /** What all nodes have to do alike. */
     public Policy policy() {
         return new Policy(
-                stoppedTaskRetention.toMillis(),
-                losses.disconnectedAfter().toMillis(),
-                losses.lostAfterMillis(),
-                false,
-                limits.quotas(),
-                losses.fencing() == Fencing.AUTO,
-                requiredGuarantees,
-                trafficEncryption,
-                awsEndpoints);
+                        stoppedTaskRetention.toMillis(),
+                        losses.disconnectedAfter().toMillis(),
+                        losses.lostAfterMillis(),
+                        false,
+                        limits.quotas(),
+                        losses.fencing() == Fencing.AUTO,
+                        requiredGuarantees,
+                        trafficEncryption,
+                        awsEndpoints,
+                        null)
+                .withAwsTiming(timing == Timing.AWS);
     }
 
     /** This node among the peers. */

@@ -95,6 +95,7 @@ final class ControlNode implements AutoCloseable {
                 auth,
                 ControlPlaneConfig.Iam.LENIENT,
                 Timing.FAST,
+                Timing.FAST,
                 null,
                 List.of(),
                 key,

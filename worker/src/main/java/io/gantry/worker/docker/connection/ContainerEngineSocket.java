@@ -1,5 +1,6 @@
 package io.gantry.worker.docker.connection;
 
+import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -14,6 +15,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.Locale;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -71,14 +73,14 @@ public final class ContainerEngineSocket implements Closeable {
         try {
             byte[] body = json.getBytes(StandardCharsets.US_ASCII);
             String head = """
-                    POST %s%s HTTP/1.1
-                    Host: localhost
-                    Content-Type: application/json
-                    Content-Length: %d
-                    Connection: Upgrade
-                    Upgrade: tcp
+                POST %s%s HTTP/1.1
+                Host: localhost
+                Content-Type: application/json
+                Content-Length: %d
+                Connection: Upgrade
+                Upgrade: tcp
 
-                    """.formatted(ApiVersion.pathPrefix(engine), path, body.length)
+                """.formatted(ApiVersion.pathPrefix(engine), path, body.length)
                     .replace("\n", "\r\n");
             socket.out.write(head.getBytes(StandardCharsets.US_ASCII));
             socket.out.write(body);
@@ -93,9 +95,23 @@ public final class ContainerEngineSocket implements Closeable {
 
     /** Opens a streamed response; with HTTP/1.0 its body is not chunked. */
     public static ContainerEngineSocket get(DefaultDockerClientConfig engine, String path) throws IOException {
+        return get(engine, path, "");
+    }
+
+    /** The same with a login for a registry. */
+    public static ContainerEngineSocket get(DefaultDockerClientConfig engine, String path, AuthConfig login)
+            throws IOException {
+        String encoded =
+                Base64.getUrlEncoder().encodeToString(engine.getObjectMapper().writeValueAsBytes(login));
+        return get(engine, path, "X-Registry-Auth: " + encoded + "\r\n");
+    }
+
+    private static ContainerEngineSocket get(DefaultDockerClientConfig engine, String path, String headers)
+            throws IOException {
         ContainerEngineSocket socket = connect(engine);
         try {
-            byte[] head = ("GET " + ApiVersion.pathPrefix(engine) + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
+            byte[] head = ("GET " + ApiVersion.pathPrefix(engine) + path + " HTTP/1.0\r\nHost: localhost\r\n" + headers
+                            + "\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
             socket.write(head, head.length);
             socket.takeOver();

@@ -7,6 +7,8 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.gantry.common.model.EcrImage;
 import io.gantry.worker.docker.connection.ContainerEngineKind;
+import io.gantry.worker.docker.connection.ContainerEngineSocket;
+import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;
@@ -57,7 +59,8 @@ public final class DockerImages {
     /** Asks for the login once it is needed. */
     @FunctionalInterface
     interface LoginSource {
-        @Nullable RegistryLogin login() throws IOException, InterruptedException;
+        @Nullable
+        RegistryLogin login() throws IOException, InterruptedException;
     }
 
     /** Identifies a pull in progress. Access depends on the login, so different logins share no pull. */
@@ -86,12 +89,14 @@ public final class DockerImages {
     record Copy(String id, @Nullable String digest, boolean local, boolean preferred, boolean needsLogin) {}
 
     /** The copy that a task may use if the pull behaviour allows any; null if there is none. */
-    @Nullable Copy copyOf(String image, ImageAccess access) {
+    @Nullable
+    Copy copyOf(String image, ImageAccess access) {
         return behavior == PullBehavior.ALWAYS ? null : accessibleCopy(image, access);
     }
 
     /** The same whatever the pull behaviour is. */
-    @Nullable Copy accessibleCopy(String image, ImageAccess access) {
+    @Nullable
+    Copy accessibleCopy(String image, ImageAccess access) {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
         if (here == null || use == ImageAccess.Use.DENIED) {
@@ -122,7 +127,8 @@ public final class DockerImages {
      *
      * @param hasCopy whether to give up on an unreachable registry after one attempt
      */
-    @Nullable String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
+    @Nullable
+    String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
         boolean joins = underWay.keySet().stream()
                 .anyMatch(pullKey -> pullKey.image().equals(image) && (login == null || login.equals(pullKey.login())));
@@ -134,12 +140,14 @@ public final class DockerImages {
     }
 
     /** Makes one short attempt to pull what the name means now, and returns its digest. */
-    @Nullable String refresh(String image, @Nullable RegistryLogin login, ImageAccess access) throws InterruptedException {
+    @Nullable
+    String refresh(String image, @Nullable RegistryLogin login, ImageAccess access) throws InterruptedException {
         return pullWithLogins(image, login, access, Retries.NONE);
     }
 
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
-    @Nullable String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
+    @Nullable
+    String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
         if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image, here, access)) {
@@ -338,6 +346,17 @@ public final class DockerImages {
             throws IOException, InterruptedException {
         ImageName name = ImageName.of(pullKey.image());
         InspectImageResponse before = inspect(pullKey.image());
+        if (before != null
+                && name.digest() != null
+                && kind() != ContainerEngineKind.PODMAN
+                && useOf(pullKey.image(), before, pullKey.access()) == ImageAccess.Use.DENIED) {
+            // Docker answers a pull by digest from its cache, so only this makes the registry check the login.
+            ContainerEngineSocket.get(
+                            DockerConnection.settings(),
+                            "/distribution/%s@%s/json".formatted(name.from(), name.digest()),
+                            authConfig(name, pullKey.login()))
+                    .close();
+        }
         log.atInfo().addKeyValue("image", pullKey.image()).log("pull begins");
         PullImageCmd command = client.pullImageCmd(name.from())
                 .withTag(name.tagOrDigest())

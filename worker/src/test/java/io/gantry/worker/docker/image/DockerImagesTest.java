@@ -362,4 +362,20 @@ final class DockerImagesTest {
                     .hasMessageFindingMatch("no basic auth credentials|unauthorized");
         }
     }
+
+    @Test
+    void aCachedPrivateImageIsNotGivenByItsDigestToATaskWithoutTheLogin() throws Exception {
+        String pinned = image("private@" + registry().put("private", "1", content));
+        registry().require("joe", "hush");
+        var pulls = new DockerImages(
+                client, PullBehavior.DEFAULT, settings(1, Duration.ofSeconds(30)), new PulledImages(null));
+        DockerImages.LoginSource login = () -> new RegistryLogin("joe", "hush", null);
+        assertThat(pulls.provide(pinned, login, new ImageAccess("owner", Set.of())))
+                .isNotNull();
+
+        assertThatThrownBy(() -> pulls.provide(pinned, NO_LOGIN, SHARED))
+                .hasMessageFindingMatch("no basic auth credentials|unauthorized|authentication required");
+        assertThat(pulls.provide(pinned, login, new ImageAccess("colleague", Set.of())))
+                .isNotNull();
+    }
 }

@@ -138,7 +138,9 @@ public enum FeatureLevel {
         /** A deleted role is recorded, and policies follow a user or role that is deleted or moved. */
         PRINCIPAL_TRACKING(V5),
         /** A volume that must be encrypted gets no copy on a worker that cannot encrypt it. */
-        REQUIRED_VOLUME_ENCRYPTION(V5);
+        REQUIRED_VOLUME_ENCRYPTION(V5),
+        /** An idle target ends its drain, and a deployment that has completed early can still be rolled back. */
+        EARLY_COMPLETION(V5);
 
         private final FeatureLevel since;
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param trafficEncryption whether workers encrypt the traffic between them; null if no node has ever said. A leader
  *     that does not say keeps it
  * @param awsEndpoints whether the SDKs of tasks with a role call the installation; kept likewise
+ * @param awsTiming true if deployments and load balancers wait for AWS's timers; null if they act as soon as they can
  */
 public record Policy(
         long stoppedTaskRetentionMillis,
@@ -34,7 +35,8 @@ public record Policy(
         boolean selectiveFencing,
         @Nullable List<HostGuarantee> requiredGuarantees,
         @Nullable Boolean trafficEncryption,
-        @Nullable Boolean awsEndpoints) {
+        @Nullable Boolean awsEndpoints,
+        @Nullable Boolean awsTiming) {
 
     private static final long RETENTION_MILLIS = 60L * 60 * 1000;
     private static final long DISCONNECTED_MILLIS = 15_000;
@@ -60,6 +62,7 @@ public record Policy(
                 false,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -73,7 +76,8 @@ public record Policy(
                 selectiveFencing,
                 requiredGuarantees,
                 trafficEncryption,
-                awsEndpoints);
+                awsEndpoints,
+                awsTiming);
     }
 
     public Policy withSelectiveFencing(boolean selective) {
@@ -86,7 +90,8 @@ public record Policy(
                 selective,
                 requiredGuarantees,
                 trafficEncryption,
-                awsEndpoints);
+                awsEndpoints,
+                awsTiming);
     }
 
     public Policy withRequiredGuarantees(List<HostGuarantee> required) {
@@ -99,7 +104,8 @@ public record Policy(
                 selectiveFencing,
                 required,
                 trafficEncryption,
-                awsEndpoints);
+                awsEndpoints,
+                awsTiming);
     }
 
     public Policy withTrafficEncryption(@Nullable Boolean enabled) {
@@ -112,7 +118,8 @@ public record Policy(
                 selectiveFencing,
                 requiredGuarantees,
                 enabled,
-                awsEndpoints);
+                awsEndpoints,
+                awsTiming);
     }
 
     public Policy withAwsEndpoints(@Nullable Boolean enabled) {
@@ -125,7 +132,26 @@ public record Policy(
                 selectiveFencing,
                 requiredGuarantees,
                 trafficEncryption,
-                enabled);
+                enabled,
+                awsTiming);
+    }
+
+    public Policy withAwsTiming(boolean enabled) {
+        return new Policy(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                quotas,
+                selectiveFencing,
+                requiredGuarantees,
+                trafficEncryption,
+                awsEndpoints,
+                enabled ? true : null);
+    }
+
+    public boolean waitsForTimers() {
+        return Boolean.TRUE.equals(awsTiming);
     }
 
     public boolean encryptsTraffic() {

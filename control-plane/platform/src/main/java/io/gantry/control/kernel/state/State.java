@@ -117,6 +117,7 @@ public final class State implements View {
         return header.realm();
     }
 
+    @Override
     public Policy policy() {
         return header.policy();
     }

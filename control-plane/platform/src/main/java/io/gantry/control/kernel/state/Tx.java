@@ -67,6 +67,7 @@ public final class Tx implements View {
         return realm;
     }
 
+    @Override
     public Policy policy() {
         return policy;
     }

@@ -25,8 +25,17 @@ public interface View {
         return feature.isIn(level());
     }
 
+    /** The settings that all nodes apply alike. */
+    Policy policy();
+
+    /** Whether deployments may act before AWS's timers have run out. */
+    default boolean actsEarly() {
+        return has(Feature.EARLY_COMPLETION) && !policy().waitsForTimers();
+    }
+
     /** The account and region; null until the installation has been founded. */
-    @Nullable InstallationIdentity realm();
+    @Nullable
+    InstallationIdentity realm();
 
     /** Whether a table was written since an earlier state; takes constant time. */
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.

@@ -11,7 +11,9 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.reconcile.Suspicions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.Objects;
@@ -115,7 +117,8 @@ public final class WorkerSession {
     }
 
     /** Why the worker is too old to get new tasks; null if it is not. */
-    @Nullable String refusal() {
+    @Nullable
+    String refusal() {
         Worker row = row();
         return row == null ? null : OutdatedWorkers.refusal(row.agent());
     }
@@ -157,7 +160,7 @@ public final class WorkerSession {
         watchedNanos = now;
         Duration limit =
                 leased() ? Duration.ofMillis(context.replica().state().policy().disconnectedAfterMillis()) : SILENCE;
-        if (silentNanos > limit.toNanos()) {
+        if (silentNanos > limit.toNanos() || isSuspected()) {
             close("the agent is silent");
             return;
         }
@@ -165,6 +168,16 @@ public final class WorkerSession {
         if (networks.lacksKeys() || volumes.lacksKeys()) {
             reconcile();
         }
+    }
+
+    /** Whether tasks gain from an early disconnect, after which the leader suspects the worker. */
+    private boolean isSuspected() {
+        State root = context.replica().state();
+        return silentMillis() >= Suspicions.silenceMillis(ClusterState.of(root))
+                && FargatePool.statesOf(root, worker).stream().anyMatch(state -> {
+                    Worker row = state.workers().get(worker);
+                    return row != null && !Suspicions.of(state, row).isEmpty();
+                });
     }
 
     /** A lower bound of the time since the agent's last message. */

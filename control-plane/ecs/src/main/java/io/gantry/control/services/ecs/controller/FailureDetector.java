@@ -7,8 +7,11 @@ import io.gantry.common.time.Timers.Timer;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.LoseWorker;
+import io.gantry.control.services.ecs.core.command.SuspectWorker;
 import io.gantry.control.services.ecs.core.reconcile.Losses;
+import io.gantry.control.services.ecs.core.reconcile.Suspicions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
@@ -127,22 +130,32 @@ public final class FailureDetector {
 
     private void declare(ClusterState state, WorkerId id, Silence silence) {
         Worker worker = state.workers().get(id);
-        if (worker == null
-                || inFlight.contains(id)
-                || reconnecting.test(worker)
-                || !Losses.isDue(state, worker, silence.millis)
-                || !budget.allows(worker)) {
+        if (worker == null || inFlight.contains(id) || reconnecting.test(worker)) {
             return;
         }
-        inFlight.add(id);
+        if (!Losses.isDue(state, worker, silence.millis)) {
+            if (silence.millis >= Suspicions.silenceMillis(state)
+                    && !budget.isCautious()
+                    && !Suspicions.of(state, worker).isEmpty()) {
+                submit(id, new SuspectWorker(id, silence.session));
+            }
+            return;
+        }
+        if (!budget.allows(worker)) {
+            return;
+        }
         log.atWarn()
                 .addKeyValue("worker", id)
                 .addKeyValue("silent_ms", silence.millis)
                 .addKeyValue(
                         "tasks", Losses.tasks(state, worker, silence.millis).count())
                 .log(Losses.isLost(state, worker, silence.millis) ? "worker lost" : "tasks of a silent worker lost");
-        // If this is not committed, or too late, the next round checks again.
-        var _ = commands.submit(new LoseWorker(id, silence.session, silence.millis))
-                .whenComplete((_, _) -> timers.run(() -> inFlight.remove(id)));
+        submit(id, new LoseWorker(id, silence.session, silence.millis));
+    }
+
+    /** If the command is not committed, or too late, the next round checks again. */
+    private void submit(WorkerId id, Command command) {
+        inFlight.add(id);
+        var _ = commands.submit(command).whenComplete((_, _) -> timers.run(() -> inFlight.remove(id)));
     }
 }

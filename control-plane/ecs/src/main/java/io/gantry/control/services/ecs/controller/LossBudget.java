@@ -74,6 +74,11 @@ final class LossBudget {
         allowance = suspicious ? Math.max(1, all / CAUTIOUS_SHARE) - Math.toIntExact(lately) : Integer.MAX_VALUE;
     }
 
+    /** Whether suspiciously many workers are silent. */
+    boolean isCautious() {
+        return cautious;
+    }
+
     /** Whether the worker may be declared lost; if so, it counts as declared from now on. */
     boolean allows(Worker worker) {
         if (declared.containsKey(worker.id())) {

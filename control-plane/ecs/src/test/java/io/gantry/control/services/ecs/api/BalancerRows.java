@@ -49,6 +49,8 @@ final class BalancerRows {
                     .vpcId(vpc)
                     .protocol("HTTP")
                     .protocolVersion("HTTP1")
+                    .healthCheckIntervalSeconds(30)
+                    .unhealthyThresholdCount(2)
                     .targetType(arn.equals(HOSTS) ? "instance" : "ip")
                     .build();
             put(

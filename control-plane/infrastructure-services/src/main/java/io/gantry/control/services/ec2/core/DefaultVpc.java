@@ -8,6 +8,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
@@ -95,6 +96,11 @@ public final class DefaultVpc {
     }
 
     private record Overlay(View base, List<Resource<?>> rows) implements View {
+        @Override
+        public Policy policy() {
+            return base.policy();
+        }
+
         @Override
         @SuppressWarnings("unchecked") // The table was compared with the one that holds such rows.
         public <K extends Comparable<? super K>, V> SortedTable<K, V> get(Table<K, V> table) {

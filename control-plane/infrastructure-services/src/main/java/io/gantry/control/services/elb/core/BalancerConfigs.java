@@ -16,6 +16,7 @@ import io.gantry.control.services.elb.core.ElbState.ListenerRow;
 import io.gantry.control.services.logs.core.Deliveries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +48,8 @@ public final class BalancerConfigs {
 
     /** Whether more than the targets may differ, so that {@link #with} does not suffice. */
     public static boolean configChanged(View before, View after) {
-        return SOURCES.stream().anyMatch(table -> after.differsFrom(before, table));
+        return SOURCES.stream().anyMatch(table -> after.differsFrom(before, table))
+                || before.policy().waitsForTimers() != after.policy().waitsForTimers();
     }
 
     /** The targets that were added, changed or removed; a removed one as it was. */
@@ -145,12 +147,15 @@ public final class BalancerConfigs {
 
     private static TargetGroupConfig group(View view, GroupRow row) {
         TargetGroup group = row.group();
+        var attributes = new TreeMap<>(Attributes.withDefaults(Attributes.of(group), row.attributes()));
+        if (view.policy().waitsForTimers()) {
+            attributes.put(TargetGroupConfig.AWS_TIMING, "true");
+        }
         return new TargetGroupConfig(
                 group.targetGroupArn(),
                 Protocol.valueOf(group.protocolAsString()),
                 group.protocolVersion(),
-                RequestHolds.addTo(
-                        view, group.targetGroupArn(), Attributes.withDefaults(Attributes.of(group), row.attributes())),
+                RequestHolds.addTo(view, group.targetGroupArn(), attributes),
                 healthCheck(group),
                 KeyedList.of(Targets.ofGroup(view, group.targetGroupArn())
                         .collect(Collectors.toMap(BalancerConfigs::keyInGroup, BalancerConfigs::target))));

@@ -99,7 +99,12 @@ public final class BalancerNodes {
         return state.code(LoadBalancerStateEnum.PROVISIONING)
                 .reason(
                         nodes.isEmpty()
-                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. For an internet-facing one, balancer-addresses will do, on a worker that admits its account. A range outside the loopback needs a worker that runs as root, and gantry status names the workers that lack WireGuard or a tool for security groups"
+                                ? "The load balancer needs a free address in one of its subnets, and a connected"
+                                      + " worker that has awsvpc turned on and the load balancer's address in its"
+                                      + " balancer-range. For an internet-facing one, balancer-addresses will do, on a"
+                                      + " worker that admits its account. A range outside the loopback needs a worker"
+                                      + " that runs as root, and gantry status names the workers that lack WireGuard"
+                                      + " or a tool for security groups"
                                 : "The data plane is starting")
                 .build();
     }
@@ -206,7 +211,32 @@ public final class BalancerNodes {
                 targets = targets.with(report.key(), report);
             }
             tx.put(STATUS, new NodeStatus(command.nodeId(), command.error(), targets.asMap()));
+            if (tx.actsEarly()) {
+                command.changed().stream()
+                        .filter(TargetReport::saysIdle)
+                        .forEach(report -> endDrainIfIdle(tx, report.key()));
+            }
         }
         return Reply.DONE;
+    }
+
+    /** A balancer node that is silent has reported nothing, so the deregistration delay applies. */
+    private static void endDrainIfIdle(Tx tx, String key) {
+        TargetRow target = Targets.find(tx, key);
+        if (target == null || target.health() != TargetRow.Health.DRAINING) {
+            return;
+        }
+        boolean idle = ElbState.balancersOf(tx, target.groupArn()).stream()
+                .flatMap(arn -> Stream.ofNullable(tx.get(PLACEMENTS, arn)))
+                .flatMap(placement -> placement.nodes().stream())
+                .allMatch(node -> {
+                    NodeStatus status = tx.get(STATUS, node.id());
+                    TargetReport report =
+                            status == null ? null : status.targets().get(key);
+                    return report != null && report.saysIdle();
+                });
+        if (idle) {
+            Targets.remove(tx, target);
+        }
     }
 }

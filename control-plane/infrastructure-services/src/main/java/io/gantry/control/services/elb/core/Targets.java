@@ -92,7 +92,7 @@ public final class Targets {
                         tx.nowMillis()));
     }
 
-    /** Stops new requests to a target, and removes it after its group's deregistration delay. */
+    /** Stops new requests to a target, and removes it after its group's deregistration delay at the latest. */
     public static void drain(Tx tx, TargetRow target) {
         if (target.health() != Health.DRAINING) {
             tx.put(TABLE, target.with(Health.DRAINING, null, null, tx.nowMillis()));
@@ -108,8 +108,11 @@ public final class Targets {
         tx.remove(TABLE, target.key());
     }
 
-    /** At least a second, so that data planes learn of the drain before the target is stopped. */
-    private static long delayMillis(View view, String groupArn) {
+    /**
+     * A group's deregistration delay. At least a second, so that data planes learn of the drain before the target is
+     * stopped.
+     */
+    public static long delayMillis(View view, String groupArn) {
         Resource<ElbState.GroupRow> group = ElbState.GROUPS.find(view, groupArn);
         String seconds = group == null ? null : group.model().attributes().get(DELAY_ATTRIBUTE);
         return Math.max(1, seconds == null ? DEFAULT_DELAY_SECONDS : Integer.parseInt(seconds)) * 1_000L;

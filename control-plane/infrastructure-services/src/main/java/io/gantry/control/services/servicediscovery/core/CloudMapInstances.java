@@ -47,6 +47,10 @@ public final class CloudMapInstances {
         return reply;
     }
 
+    public static boolean hasTask(View view, String taskId) {
+        return INSTANCES.findByName(view, taskId) != null;
+    }
+
     /** Removes the instance of an ECS task, if it has one. */
     public static void deregisterTask(Tx tx, String taskId) {
         Resource<InstanceRow> row = INSTANCES.findByName(tx, taskId);

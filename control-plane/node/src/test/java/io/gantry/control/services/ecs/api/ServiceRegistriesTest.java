@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.services.ecs.agent.AgentPayloads;
+import io.gantry.control.services.ecs.core.command.SuspectWorker;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task.Health;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
 import io.gantry.control.services.servicediscovery.core.CloudMapNamespaces;
@@ -268,5 +272,48 @@ class ServiceRegistriesTest extends BalancedFixture {
         assertThatThrownBy(() -> createWith(registries))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void theTasksOfASuspectedWorkerLeaveTheAnswersUntilItReturns() {
+        createWith(registry("web", "A", false));
+        pass(1);
+        String silent = instance;
+        instance = worker("us-east-1a");
+        ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(3));
+        pass(2);
+        List<String> all = answers();
+        Task other = tasks().stream()
+                .filter(task -> task.containerInstanceArn().equals(instance))
+                .findFirst()
+                .orElseThrow();
+
+        fixture.disconnect(silent);
+        var id = WorkerId.parse(id(silent));
+        fixture.submit(new SuspectWorker(id, fixture.log.ecs().workers().get(id).session()));
+        pass(2);
+        assertThat(answers()).containsExactly(answer(other));
+        assertThat(tasks()).as("none is replaced").hasSize(3);
+
+        fixture.connect(silent);
+        assertThat(answers()).hasSize(3).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    @Test
+    void aTaskWhoseTargetIsIdleOutlivesItsCachedAnswers() {
+        ServiceRegistry registry = registry("web", "A", false).build();
+        serve(r -> r.desiredCount(1).serviceRegistries(registry));
+        Task task = tasks().getFirst();
+        ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
+        // The fixture's balancer has no nodes, so one report with any interface's id is all of them.
+        String key = targets(TargetRow.Health.DRAINING).getFirst().registrationKey();
+        fixture.submit(
+                new BalancerNodes.ReportNode(id(task.taskArn()), null, List.of(TargetReport.idle(key)), List.of()));
+        assertThat(targets()).isEmpty();
+
+        pass(11);
+        assertThat(describe(task).lastStatus()).isEqualTo("DEACTIVATING");
+        pass(3);
+        assertThat(describe(task).lastStatus()).isEqualTo("STOPPED");
     }
 }

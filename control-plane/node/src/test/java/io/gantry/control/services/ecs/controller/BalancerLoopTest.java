@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
 import software.amazon.awssdk.services.ec2.model.Subnet;
@@ -200,6 +203,33 @@ final class BalancerLoopTest {
         disconnect(other.worker());
         pass(1);
         assertThat(health(group)).isEqualTo("unhealthy");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDrainEndsEarlyOnlyIfEveryNodeSaysThatTheTargetIsIdle(boolean allSay) {
+        worker();
+        worker();
+        String group = targetGroup();
+        var target = TargetDescription.builder().id("172.31.0.100").build();
+        elb.registerTargets(r -> r.targetGroupArn(group).targets(target));
+        Supplier<List<TargetRow>> rows =
+                () -> Targets.ofGroup(node.log.state().in(placement().region()), group)
+                        .toList();
+        TargetReport idle = TargetReport.idle(rows.get().getFirst().registrationKey());
+        elb.deregisterTargets(r -> r.targetGroupArn(group).targets(target));
+
+        report(nodes().getFirst(), null, idle);
+        assertThat(health(group)).isEqualTo("draining");
+        if (allSay) {
+            report(nodes().getLast(), null, idle);
+        } else {
+            disconnect(nodes().getLast().worker());
+            pass(290);
+            assertThat(health(group)).isEqualTo("draining");
+            pass(10);
+        }
+        assertThat(rows.get()).isEmpty();
     }
 
     @Test

@@ -76,7 +76,7 @@ public final class Payloads {
 
     /** Without {@code outside}, the S3 clients of the task use its worker's relay. */
     public AcsTask run(ClusterState state, Task task, @Nullable PublicS3Endpoint outside) {
-        TaskDefinitionRow row = definition(state, task);
+        TaskDefinitionRow row = HealthCheckTiming.of(state.policy(), definition(state, task));
         return run(task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row, outside));
     }
 

@@ -29,8 +29,12 @@ final class HealthyMinimum {
     /** Whether a task that has to be replaced may stop now. */
     boolean canSpare(Task task) {
         boolean counts = serviceTasks.healthy(task);
-        return (!counts || healthy > serviceTasks.minimumHealthy())
-                && (!serviceTasks.presumedHealthy(task) || presumed > serviceTasks.minimumHealthy())
+        // An unreachable task may still serve, and its stop frees no room.
+        int needed = serviceTasks.unreachable().contains(task.id())
+                ? serviceTasks.service().desiredCount()
+                : serviceTasks.minimumHealthy();
+        return (!counts || healthy > needed)
+                && (!serviceTasks.presumedHealthy(task) || presumed > needed)
                 && !wouldBeReplaced(task);
     }
 

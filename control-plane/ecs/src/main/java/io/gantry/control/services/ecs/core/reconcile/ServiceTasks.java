@@ -6,6 +6,7 @@ import io.gantry.control.kernel.state.FeatureLevel.Feature;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.SuspectedWorker;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param current those of the primary deployment, where they may stay
  * @param viable the current ones that have not failed their health checks
- * @param leaving those that have to be replaced: of earlier deployments, or on draining container instances
+ * @param leaving those that have to be replaced: of earlier deployments, or on draining or suspected container
+ *     instances
  * @param draining the draining container instances among those of the tasks
  * @param nowMillis the time at which they are counted
  * @param lost those whose worker is lost, and that have not been replaced
  * @param waiting those on draining container instances whose turn to be replaced has not come
  * @param stopping those that were told to stop and have not yet; in no other group
+ * @param unreachable those that are replaced because their worker is suspected
  * @param level the feature level, which decides by which rules they are counted
  */
 public record ServiceTasks(
@@ -43,6 +47,7 @@ public record ServiceTasks(
         List<Task> lost,
         Set<TaskId> waiting,
         List<Task> stopping,
+        Set<TaskId> unreachable,
         int level) {
     /**
      * A task without health checks counts as healthy so long after it reached RUNNING.
@@ -63,6 +68,7 @@ public record ServiceTasks(
         lost = List.copyOf(lost);
         waiting = Set.copyOf(waiting);
         stopping = List.copyOf(stopping);
+        unreachable = Set.copyOf(unreachable);
     }
 
     /** Counts the tasks of a service in a state. */
@@ -97,8 +103,14 @@ public record ServiceTasks(
                     draining.add(worker.id());
                     waiting.addAll(Drains.waiting(state, worker, nowMillis));
                 });
-        Predicate<Task> stays =
-                task -> isStaying(task, service, draining.contains(task.worker()) && !waiting.contains(task.id()));
+        Set<TaskId> unreachable = wanted.stream()
+                .filter(task -> isUnreachable(state, task))
+                .map(Task::id)
+                .collect(Collectors.toSet());
+        Predicate<Task> stays = task -> isStaying(
+                task,
+                service,
+                (draining.contains(task.worker()) && !waiting.contains(task.id())) || unreachable.contains(task.id()));
         List<Task> current = wanted.stream().filter(stays).toList();
 
         return new ServiceTasks(
@@ -116,7 +128,13 @@ public record ServiceTasks(
                         .filter(task -> !task.wanted() && !task.lost())
                         .filter(task -> !isAbandoned(task, service, workers.apply(task.worker()), nowMillis))
                         .toList(),
+                unreachable,
                 state.level());
+    }
+
+    private static boolean isUnreachable(ClusterState state, Task task) {
+        SuspectedWorker suspected = state.state().get(SuspectedWorker.TABLE, task.worker());
+        return suspected != null && suspected.replaced().contains(task.id());
     }
 
     /** An impaired worker may never confirm a stop. Only a task that must not overlap its replacement is waited for. */
@@ -140,7 +158,7 @@ public record ServiceTasks(
      * has failed for good, all that still runs stays.
      */
     boolean stays(Task task) {
-        return isStaying(task, service, isDrained(task));
+        return isStaying(task, service, isDrained(task) || unreachable.contains(task.id()));
     }
 
     /** Whether it is the task's turn to leave a draining container instance. */

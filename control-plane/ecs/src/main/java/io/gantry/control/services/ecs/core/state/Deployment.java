@@ -164,6 +164,12 @@ public record Deployment(
         return with(desired, tasks, failures, last, nowMillis);
     }
 
+    /** The same in progress again, with its counts. */
+    public Deployment inProgress() {
+        var begin = new Stage(Rollout.IN_PROGRESS, "ECS deployment " + id() + " in progress.");
+        return with(desired, tasks, failures, begin, updatedAtMillis);
+    }
+
     public Deployment failed(@Nullable String why, long nowMillis) {
         return with(desired, tasks, failures, new Stage(Rollout.FAILED, why), nowMillis);
     }

@@ -96,7 +96,7 @@ public record ServiceDeployment(
 
         private static final Set<Status> OVER = Set.of(SUCCESSFUL, STOPPED, ROLLBACK_SUCCESSFUL, ROLLBACK_FAILED);
 
-        /** Whether it will never be another. */
+        /** Whether it has ended. Only a {@link RollbackWindow} can change that. */
         public boolean over() {
             return OVER.contains(this);
         }
@@ -184,6 +184,23 @@ public record ServiceDeployment(
 
     public ServiceDeployment started(long nowMillis) {
         return with(Status.IN_PROGRESS, reason, times.started(nowMillis), trial, rollback);
+    }
+
+    /** One that has succeeded is in progress again, as a rolling one. */
+    public ServiceDeployment resumed(long nowMillis) {
+        var again = new Times(times.created, times.started, 0, 0, nowMillis, times.baking);
+        return new ServiceDeployment(
+                key,
+                target,
+                sources,
+                configuration,
+                Status.IN_PROGRESS,
+                null,
+                again,
+                Trial.NONE,
+                null,
+                null,
+                List.of());
     }
 
     /** It is over. */

@@ -8,6 +8,7 @@ import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
 import io.gantry.control.services.ecs.core.state.AlarmWatch;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.RollbackWindow;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Staging;
@@ -71,7 +72,8 @@ final class AlarmEdits {
                 .toList()) {
             AlarmWatch watch = Check.present(tx.get(AlarmWatch.TABLE, key), key);
             List<String> triggered = Alarms.inAlarm(tx, watch.names());
-            if (!canFail(tx.get(EcsTables.SERVICE_DEPLOYMENTS, key))) {
+            ServiceDeployment row = tx.get(EcsTables.SERVICE_DEPLOYMENTS, key);
+            if (!canFail(row) && !(watch.rollback() && canRollBackLater(tx, row))) {
                 tx.put(AlarmWatch.TABLE, watch.ended(List.of()));
             } else if (!triggered.isEmpty()) {
                 tx.put(AlarmWatch.TABLE, watch.ended(triggered));
@@ -88,5 +90,13 @@ final class AlarmEdits {
                 && (row.status() == ServiceDeployment.Status.PENDING
                         || row.status() == ServiceDeployment.Status.IN_PROGRESS)
                 && (row.staging() == null || row.staging().stage() != Staging.Stage.CLEAN_UP);
+    }
+
+    /** An alarm during the clean-up of a deployment by stages takes effect when that has ended. */
+    private static boolean canRollBackLater(Tx tx, @Nullable ServiceDeployment row) {
+        RollbackWindow window = row == null ? null : RollbackWindows.of(tx, row.key());
+        return row != null
+                && window != null
+                && (row.status() == ServiceDeployment.Status.IN_PROGRESS || window.isOpen(tx.nowMillis()));
     }
 }

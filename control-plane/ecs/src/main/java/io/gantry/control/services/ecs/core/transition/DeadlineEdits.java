@@ -38,6 +38,7 @@ final class DeadlineEdits {
                     edit.serviceRows().remove(key);
                     edit.tx.remove(ServiceLauncher.TABLE, key);
                     edit.tx.remove(HostGrants.TABLE, key);
+
                     edit.services().releases().forgetRevisions(key);
                 }
             }

@@ -3,6 +3,8 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.state.AlarmWatch;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.RollbackWindow;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import org.jspecify.annotations.Nullable;
@@ -25,16 +27,20 @@ record DeploymentFailure(
                     watch.rollback(),
                     row.trial());
         }
-        if (!RollbackEdits.isTripped(service)) {
+        Breaker breaker = RollbackEdits.breaker(service);
+        RollbackWindow window = row.rollingBack() || !breaker.rollsBack() ? null : RollbackWindows.of(tx, row.key());
+        int failures = Math.max(service.primary().failed(), window == null ? 0 : window.failures());
+        if (!breaker.on()
+                || service.primary().rollout() != Deployment.Rollout.IN_PROGRESS
+                || failures < breaker.threshold()) {
             return null;
         }
-        Breaker breaker = RollbackEdits.breaker(service);
         return new DeploymentFailure(
                 "ECS deployment circuit breaker: ",
                 "tasks failed to start",
                 " because the circuit breaker threshold was exceeded.",
                 breaker.rollsBack(),
-                new ServiceDeployment.Trial(service.primary().failed(), breaker.threshold(), true));
+                new ServiceDeployment.Trial(failures, breaker.threshold(), true));
     }
 
     /** The deployment's {@code rolloutStateReason}. */

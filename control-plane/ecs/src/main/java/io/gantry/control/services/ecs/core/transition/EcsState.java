@@ -16,13 +16,16 @@ import io.gantry.control.services.ecs.core.command.RecordHostAccess;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.command.ResumeStarts;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.command.SuspectWorker;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.HostGrants;
+import io.gantry.control.services.ecs.core.state.RollbackWindow;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
+import io.gantry.control.services.ecs.core.state.SuspectedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.WorkerFaults;
 
@@ -32,7 +35,7 @@ public final class EcsState {
 
     public static void declare(Schema.Builder schema) {
         EcsTables.declare(schema);
-        schema.tables(ServiceConnectMember.TABLE);
+        schema.tables(ServiceConnectMember.TABLE, RollbackWindow.TABLE);
         schema.tables(ServiceLauncher.TABLE)
                 .command("ecs.recordLauncher", FeatureLevel.V2, RecordLauncher.class, RecordLauncher::apply)
                 .command("ecs.putExpressIngress", FeatureLevel.V2, PutExpressIngress.class, ExpressIngressEdits::put);
@@ -40,6 +43,8 @@ public final class EcsState {
                 .command("ecs.recordHostAccess", FeatureLevel.V5, RecordHostAccess.class, RecordHostAccess::apply);
         schema.command("ecs.confirmLease", FeatureLevel.V3, ConfirmLease.class, FencingEdits::confirm);
         schema.command("ecs.resumeStarts", FeatureLevel.V3, ResumeStarts.class, TaskFailures::resume);
+        schema.tables(SuspectedWorker.TABLE)
+                .command("ecs.suspectWorker", FeatureLevel.V5, SuspectWorker.class, SuspicionEdits::suspect);
         WorkerKeyEdits.declare(schema);
         InventoryEdits.declare(schema);
         WorkerFaults.declare(schema);

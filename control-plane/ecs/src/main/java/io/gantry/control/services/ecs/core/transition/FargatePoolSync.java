@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.state.Drain;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.SuspectedWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,10 @@ final class FargatePoolSync {
             if (wanted != null && !wanted.equals(known)) {
                 updates.add(edit -> update(edit, known, wanted));
             } else if (wanted == null && known != null && FargatePool.isProxy(known)) {
-                updates.add(edit -> edit.tx.remove(EcsTables.WORKERS, id));
+                updates.add(edit -> {
+                    edit.tx.remove(EcsTables.WORKERS, id);
+                    edit.tx.remove(SuspectedWorker.TABLE, id);
+                });
             }
         }
         if (!updates.isEmpty()) {

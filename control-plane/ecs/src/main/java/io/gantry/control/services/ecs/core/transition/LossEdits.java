@@ -89,5 +89,6 @@ final class LossEdits {
                 .aliveOn(worker)
                 .filter(Task::lost)
                 .forEach(task -> edit.tasks().change(task, task.lost(false)));
+        SuspicionEdits.clear(edit, worker);
     }
 }

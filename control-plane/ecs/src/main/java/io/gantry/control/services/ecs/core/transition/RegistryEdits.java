@@ -16,6 +16,8 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import io.gantry.control.services.ecs.core.state.TaskTargets;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.Targets;
 import io.gantry.control.services.servicediscovery.core.CloudMapInstances;
 import io.gantry.control.services.servicediscovery.core.CloudMapServices;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
@@ -25,9 +27,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.ServiceRegistry;
+import software.amazon.awssdk.services.servicediscovery.model.DnsConfig;
 import software.amazon.awssdk.services.servicediscovery.model.Instance;
 
 /** Registers and deregisters the Cloud Map instance of a task in the command that changes the task. */
@@ -57,12 +61,45 @@ final class RegistryEdits {
         if (serves(after) && !(serves(before) && before.containers().equals(after.containers()))) {
             register(service, after, registry);
         }
-        long remaining = after.times().stoppingAt() + DEREGISTRATION_DELAY_MILLIS - edit.nowMillis;
+        long remaining = after.times().stoppingAt()
+                + DEREGISTRATION_DELAY_MILLIS
+                + cachedMillis(after, registry)
+                - edit.nowMillis;
         if (after.wanted() || !runs(after) || before.mustStop() || remaining <= 0) {
             return after;
         }
         edit.due(remaining, EcsDeadline.END_DEREGISTRATION, after.id());
         return after.withTargets(TaskTargets.DRAINING);
+    }
+
+    /** Registers a task again that has left Cloud Map while its worker was silent. */
+    void restore(Task task) {
+        ServiceKey service = task.service();
+        ServiceRegistry registry = service == null ? null : registryOf(service, task);
+        if (service != null && registry != null && serves(task)) {
+            register(service, task, registry);
+        }
+    }
+
+    /** How long DNS caches may still name a task, as far as the drain of its targets would have covered that. */
+    private long cachedMillis(Task task, ServiceRegistry registry) {
+        var row = task.wanted() || !edit.tx.actsEarly() ? null : CloudMapServices.find(edit.tx, registry.registryArn());
+        DnsConfig dns = row == null ? null : row.model().service().dnsConfig();
+        if (dns == null) {
+            return 0;
+        }
+        long ttl = dns.dnsRecords().stream()
+                .mapToLong(record -> record.ttl() * 1_000)
+                .max()
+                .orElse(0);
+        long drain = new TrafficEdits(edit)
+                .balancersOf(task).stream()
+                        .map(LoadBalancer::targetGroupArn)
+                        .filter(group -> !ElbState.balancersOf(edit.tx, group).isEmpty())
+                        .mapToLong(group -> Targets.delayMillis(edit.tx, group) - DEREGISTRATION_DELAY_MILLIS)
+                        .max()
+                        .orElse(0);
+        return Math.max(0, Math.min(ttl, drain));
     }
 
     /** Lets the agent stop a task, unless its load balancer targets still drain. */

@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.StopServiceDep
 import io.gantry.control.services.ecs.core.rollout.EarlySuccess;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.RollbackWindow;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment.Status;
@@ -42,7 +43,8 @@ final class ReleaseEdits {
     }
 
     /** The service deployment that is under way, or null. */
-    @Nullable ServiceDeployment ongoing(Service service) {
+    @Nullable
+    ServiceDeployment ongoing(Service service) {
         ServiceDeployment.Key key = service.ongoing();
         return key == null ? null : edit.serviceDeploymentRows().get(key);
     }
@@ -78,6 +80,7 @@ final class ReleaseEdits {
                 key, first.number(), sources, configuration(service), staging, edit.nowMillis);
         put(row);
         AlarmEdits.begin(edit.tx, row);
+        new RollbackWindows(edit).begin(free, stored, row);
         String error = traffic.shift(row);
         if (error != null) {
             free = events.with(free, error);
@@ -101,7 +104,8 @@ final class ReleaseEdits {
     }
 
     /** When the rolling deployment that is under way is complete already, null for never. */
-    @Nullable EarlySuccess earlySuccess(Service service) {
+    @Nullable
+    EarlySuccess earlySuccess(Service service) {
         ServiceDeployment row = ongoing(service);
         return row == null || row.rollingBack() ? null : EarlySuccess.of(row.configuration(), service.desiredCount());
     }
@@ -137,6 +141,9 @@ final class ReleaseEdits {
         if (back && !service.course().staged()) {
             new TrafficEdits(edit).restore(service);
         }
+        if (row != null && !back) {
+            new RollbackWindows(edit).open(row.key());
+        }
         Service ended = end(
                 service,
                 back ? Status.ROLLBACK_SUCCESSFUL : Status.SUCCESSFUL,
@@ -161,7 +168,8 @@ final class ReleaseEdits {
     }
 
     /** Advances, fails or rolls back the ongoing deployment of an active service. */
-    Service advance(Service service) {
+    Service advance(Service known) {
+        Service service = new RollbackWindows(edit).resumeIfFailed(known);
         ServiceDeployment row = ongoing(service);
         if (row == null || justStopRequested.contains(row.key())) {
             return service;
@@ -179,6 +187,7 @@ final class ReleaseEdits {
     }
 
     void forgetRevisions(ServiceKey service) {
+        edit.tx.remove(RollbackWindow.TABLE, service);
         edit.revisionRows()
                 .done()
                 .streamFrom(new ServiceRevision.Key(service, 0))

@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.rollout.Revisions;
 import io.gantry.control.services.ecs.core.state.Deployment;
-import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment.Rollback;
@@ -55,12 +54,6 @@ final class RollbackEdits {
                 yield failure == null ? service : tripped(service, row, failure);
             }
         };
-    }
-
-    static boolean isTripped(Service service) {
-        Breaker breaker = breaker(service);
-        Deployment primary = service.primary();
-        return breaker.on() && primary.rollout() == Rollout.IN_PROGRESS && primary.failed() >= breaker.threshold();
     }
 
     private Service tripped(Service service, ServiceDeployment row, DeploymentFailure failure) {

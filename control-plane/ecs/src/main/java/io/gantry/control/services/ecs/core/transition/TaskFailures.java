@@ -51,7 +51,10 @@ final class TaskFailures {
         if (countsCrashes() && !TaskHealth.isHealthy(before, edit.nowMillis)) {
             unhealthy(service, after);
             events.crashed(service.key(), after);
-        } else if (edit.before.has(Feature.DEPLOYMENT_EXIT_EVENTS) && isDeploying(service, after)) {
+            return;
+        }
+        new RollbackWindows(edit).failed(service, after, true);
+        if (edit.before.has(Feature.DEPLOYMENT_EXIT_EVENTS) && isDeploying(service, after)) {
             events.exitedDuringDeployment(service.key(), after);
         }
     }
@@ -118,6 +121,7 @@ final class TaskFailures {
             return;
         }
         change(service, task, each -> each.unhealthy(edit.nowMillis));
+        new RollbackWindows(edit).failed(service, task, false);
     }
 
     static Reply resume(Tx tx, ResumeStarts resume) {
