@@ -182,6 +182,12 @@ public final class WorkerLogic {
         session.sendImagesTo(receiver);
     }
 
+    /** Connects the session to the runtime's pulls ahead of tasks; call before the worker begins. */
+    void enablePrefetches() {
+        session.sendPrefetchesTo(pulls ->
+                collaborators.runtime().prefetch(pulls, status -> loop.run(() -> session.reportPrefetches(status))));
+    }
+
     /** Whether it has a session with the control plane. May be called from any thread. */
     public boolean isConnected() {
         return session.isConnected();

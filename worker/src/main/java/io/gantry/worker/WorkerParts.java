@@ -343,6 +343,7 @@ final class WorkerParts implements AutoCloseable {
         tasks.watchDisks(watchedDirectories, config.volumes().directory());
         tasks.sendNodesTo(new NodeUpdates(nodes, config.caFile()));
         tasks.sendImagesTo(containers::keepImages);
+        tasks.enablePrefetches();
         tasks.streamTo(carrier::begin);
         tasks.sendVolumesTo(volumes::update);
         if (networks != null) {
@@ -498,7 +499,8 @@ final class WorkerParts implements AutoCloseable {
     }
 
     /** The name the control plane gave this worker; null until it did. */
-    @Nullable String containerInstanceArn() {
+    @Nullable
+    String containerInstanceArn() {
         return journal.identity().containerInstanceArn();
     }
 

@@ -36,6 +36,8 @@ public final class AcsCodec {
             AcsMessage.GantryFileSystemDeletionMessage.class,
             AcsMessage.GantryFileSystemListMessage.class,
             AcsMessage.GantryImagesMessage.class,
+            AcsMessage.GantryPrefetchMessage.class,
+            AcsMessage.GantryPrefetchStatusMessage.class,
             AcsMessage.GantryFaultMessage.class,
             AcsMessage.GantryFaultStatusMessage.class,
             AcsMessage.GantryVolumeMessage.class,

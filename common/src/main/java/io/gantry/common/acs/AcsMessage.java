@@ -558,6 +558,26 @@ public sealed interface AcsMessage {
     }
 
     /**
+     * Gantry's extension, server to agent: all images to pull ahead of their tasks. Sent after each change and each
+     * connect, only to workers with {@link #CAPABILITY}.
+     */
+    record GantryPrefetchMessage(List<ImagePull> pulls) implements AcsMessage {
+        public static final String CAPABILITY = "gantry.capability.prefetch";
+        public static final int MAX_PULLS = 200;
+
+        public GantryPrefetchMessage {
+            pulls = List.copyOf(pulls);
+        }
+    }
+
+    /** Gantry's extension, agent to server: all urgent pulls, in answer to each list and whenever one ends. */
+    record GantryPrefetchStatusMessage(List<ImagePull.Status> pulls) implements AcsMessage {
+        public GantryPrefetchStatusMessage {
+            pulls = List.copyOf(pulls);
+        }
+    }
+
+    /**
      * Gantry's extension, server to agent: all volumes and jobs of the worker. Sent after each change and each connect,
      * only to workers with {@link #CAPABILITY} or {@link #BACKUP_CAPABILITY}; it is not acknowledged.
      *

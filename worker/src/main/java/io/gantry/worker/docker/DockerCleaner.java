@@ -8,7 +8,6 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.docker.image.DockerImages;
 import io.gantry.worker.docker.image.ImageCleaner;
-import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.docker.image.PullErrors;
 import io.gantry.worker.docker.image.PulledImages;
 import io.gantry.worker.efs.EfsMounts;
@@ -31,12 +30,19 @@ final class DockerCleaner {
     private final DockerSettings settings;
     private final ImageCleaner imageCleaner;
     private final DockerImages images;
+    private final Supplier<List<String>> prefetched;
 
-    DockerCleaner(DockerClient client, DockerSettings settings, PulledImages memory, DockerImages images) {
+    DockerCleaner(
+            DockerClient client,
+            DockerSettings settings,
+            PulledImages memory,
+            DockerImages images,
+            Supplier<List<String>> prefetched) {
+        this.prefetched = prefetched;
         this.client = client;
         this.settings = settings;
         this.images = images;
-        imageCleaner = new ImageCleaner(client, settings.images().cleanup(), memory);
+        imageCleaner = new ImageCleaner(client, settings.images().cleanup(), memory, settings.pullBehavior());
     }
 
     /**
@@ -48,7 +54,7 @@ final class DockerCleaner {
         try {
             new EfsMounts(settings.efs(), settings.agentId()).unmountUnknown(known);
             removeVolumesOfOthersThan(known);
-            if (cleansImages()) {
+            if (!settings.images().cleanup().interval().isZero()) {
                 imageCleaner.clean(() -> wanted(known.get()), System.currentTimeMillis());
             }
         } catch (RuntimeException failure) {
@@ -60,19 +66,13 @@ final class DockerCleaner {
 
     private List<String> wanted(Collection<AcsTask> known) {
         List<String> wanted = new ArrayList<>(images.underWay());
+        wanted.addAll(prefetched.get());
         known.stream()
                 .flatMap(task -> task.containers().stream())
                 .map(AcsContainer::image)
                 .filter(Objects::nonNull)
                 .forEach(wanted::add);
         return wanted;
-    }
-
-    /** A pull behaviour that prefers the machine's images disables their cleanup, as with Amazon's agent. */
-    private boolean cleansImages() {
-        return settings.pullBehavior() != PullBehavior.PREFER_CACHED
-                && settings.pullBehavior() != PullBehavior.PREFER_LOCAL
-                && !settings.images().cleanup().interval().isZero();
     }
 
     private void removeVolumesOfOthersThan(Supplier<? extends Collection<AcsTask>> known) {

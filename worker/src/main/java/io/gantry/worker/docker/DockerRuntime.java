@@ -6,8 +6,11 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Info;
+import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.AgentEvent.Stage;
@@ -20,11 +23,13 @@ import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.docker.connection.DockerErrors;
 import io.gantry.worker.docker.image.ContainerImages;
 import io.gantry.worker.docker.image.DockerImages;
+import io.gantry.worker.docker.image.ImagePrefetcher;
 import io.gantry.worker.docker.image.PulledImages;
 import io.gantry.worker.docker.output.DockerStreams;
 import io.gantry.worker.docker.stats.DockerStats;
 import io.gantry.worker.docker.stats.KernelUsage;
 import io.gantry.worker.fence.Guard;
+import io.gantry.worker.linux.DiskSpace;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.ContainerRuntime.Storage;
@@ -65,6 +70,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private final Consumer<AgentEvent> events;
     private final StageWork work;
     private final ContainerImages images;
+    private final ImagePrefetcher prefetcher;
     private final PauseContainers pauses;
     private final AccountNetworks accounts;
     private final Info info;
@@ -127,7 +133,8 @@ public final class DockerRuntime implements ContainerRuntime {
         PulledImages memory = new PulledImages(settings.images().memory());
         var pulls = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);
         images = new ContainerImages(pulls, needs, settings.images().mirrors());
-        cleaner = new DockerCleaner(client, settings, memory, pulls);
+        prefetcher = new ImagePrefetcher(pulls, needs, this::imageDisk, Clock.system());
+        cleaner = new DockerCleaner(client, settings, memory, pulls, prefetcher::images);
         watch = new DockerWatch(client, settings.agentId(), events.andThen(calls::observe));
         healthChecks = kind == ContainerEngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
         earlyChecks = new EarlyHealthChecks(client);
@@ -195,6 +202,9 @@ public final class DockerRuntime implements ContainerRuntime {
         names.addAll(firelens.capabilities());
         if (storage.isEnforced()) {
             names.add(HostGuarantee.EPHEMERAL_STORAGE.capability());
+        }
+        if (imageDisk() != null) {
+            names.add(AcsMessage.GantryPrefetchMessage.CAPABILITY);
         }
         if (cgroups.areSupported()) {
             names.add("ecs.capability.task-cpu-mem-limit");
@@ -397,6 +407,11 @@ public final class DockerRuntime implements ContainerRuntime {
     }
 
     @Override
+    public void prefetch(List<ImagePull> pulls, Consumer<List<ImagePull.Status>> reports) {
+        prefetcher.update(pulls, reports);
+    }
+
+    @Override
     public void removeStray(AgentAction.RemoveStray order) {
         work.begin(order.key(), Stage.STOP, () -> creator.removeStray(order.key(), order.runtimeId()));
     }
@@ -455,6 +470,11 @@ public final class DockerRuntime implements ContainerRuntime {
         return root == null || !DockerConnection.isLocal() ? null : Path.of(root);
     }
 
+    private @Nullable DiskSpace imageDisk() {
+        Path root = rootDirectory();
+        return root == null ? null : DiskSpace.of(root);
+    }
+
     @Override
     public boolean healthy() {
         return DockerConnection.answers(client);
@@ -467,6 +487,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
+        prefetcher.close();
         earlyChecks.close();
         if (healthChecks != null) {
             healthChecks.close();

@@ -2,6 +2,7 @@ package io.gantry.worker.logs;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
@@ -263,6 +264,11 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     @Override
     public void keepImages(List<String> images) {
         engine.keepImages(images);
+    }
+
+    @Override
+    public void prefetch(List<ImagePull> pulls, Consumer<List<ImagePull.Status>> reports) {
+        engine.prefetch(pulls, reports);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.gantry.worker.runtime;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,13 @@ public interface ContainerRuntime extends AutoCloseable {
     /** Replaces the list of images that {@link #cleanUp} keeps for managed tasks; returns at once. */
     default void keepImages(List<String> images) {}
 
+    /**
+     * Replaces the list of images to pull ahead of their tasks; returns at once.
+     *
+     * @param reports gets the status of all urgent pulls, now and whenever one ends; must not block
+     */
+    default void prefetch(List<ImagePull> pulls, Consumer<List<ImagePull.Status>> reports) {}
+
     /** What the running containers use. Blocks, for seconds at worst. */
     Map<ContainerKey, ContainerUsage> usage();
 
@@ -86,7 +95,8 @@ public interface ContainerRuntime extends AutoCloseable {
      * What a running container uses at this moment, in the form of the Docker engine's statistics, as JSON; null if it
      * does not run. Blocks, for seconds at worst.
      */
-    @Nullable String statistics(ContainerKey key);
+    @Nullable
+    String statistics(ContainerKey key);
 
     /**
      * The writable layers and scratch volumes of a task.
@@ -112,7 +122,8 @@ public interface ContainerRuntime extends AutoCloseable {
      *
      * @param directory of its fence
      */
-    @Nullable Guard guard(Path directory);
+    @Nullable
+    Guard guard(Path directory);
 
     /** How to end a container from outside, in the words of the guard. */
     String guardTarget(String runtimeId);

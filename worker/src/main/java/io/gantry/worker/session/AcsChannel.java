@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.TaskIdentifier;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.BalancerReportSender;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.fault.DesiredFault;
@@ -40,6 +41,7 @@ final class AcsChannel implements Link.Handler {
     private Consumer<List<FileSystemKey>> deletions = _ -> {};
     private Consumer<List<String>> nodes = _ -> {};
     private Consumer<List<String>> images = _ -> {};
+    private Consumer<List<ImagePull>> prefetches = _ -> {};
     private Consumer<List<DesiredFault>> faults = _ -> {};
 
     /** Changes of tasks that a full disk has not taken yet, in their order. */
@@ -79,6 +81,10 @@ final class AcsChannel implements Link.Handler {
 
     void sendImagesTo(Consumer<List<String>> receiver) {
         images = receiver;
+    }
+
+    void sendPrefetchesTo(Consumer<List<ImagePull>> receiver) {
+        prefetches = receiver;
     }
 
     void sendFaultsTo(Consumer<List<DesiredFault>> receiver) {
@@ -178,6 +184,7 @@ final class AcsChannel implements Link.Handler {
             case AcsMessage.GantryVolumeMessage volumes -> parts.tasks().updateVolumes(volumes);
             case AcsMessage.GantryFileSystemDeletionMessage(var keys) -> deletions.accept(keys);
             case AcsMessage.GantryImagesMessage(var needed) -> images.accept(needed);
+            case AcsMessage.GantryPrefetchMessage(var pulls) -> prefetches.accept(pulls);
             case AcsMessage.GantryFaultMessage(var desired) -> faults.accept(desired);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.PerformUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
@@ -203,6 +210,7 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.GantryNetworkResetRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryFaultStatusMessage _,
+                    AcsMessage.GantryPrefetchStatusMessage _,
                     AcsMessage.GantryFileSystemListMessage _,
                     AcsMessage.GantryTaskLeasesAck _,
                     AcsMessage.GantryHeartbeatMessage _ ->
@@ -218,7 +226,8 @@ final class AcsChannel implements Link.Handler {
         if (!outdatedNodeReported) {
             outdatedNodeReported = true;
             log.error(
-                    "the node's release is 0.3.0 or earlier, which is too old for this worker: its tasks keep running, but its networks get no changes; stop all nodes, upgrade them and start them again");
+                    "the node's release is 0.3.0 or earlier, which is too old for this worker: its tasks keep running,"
+                            + " but its networks get no changes; stop all nodes, upgrade them and start them again");
         }
     }
 

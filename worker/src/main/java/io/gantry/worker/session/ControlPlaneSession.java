@@ -2,6 +2,7 @@ package io.gantry.worker.session;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.acs.WorkerDeregistration;
@@ -67,8 +68,8 @@ public final class ControlPlaneSession {
         if (stopped) {
             return;
         }
-        log.error(
-                "this worker was revoked: it stops its tasks and does not connect again; to use the machine again, stop the worker, empty its data directory and give it a new key");
+        log.error("this worker was revoked: it stops its tasks and does not connect again; to use the machine again,"
+                + " stop the worker, empty its data directory and give it a new key");
         stop();
         parts.tasks()
                 .assign(parts.tasks().wantedRunning().stream()
@@ -138,6 +139,16 @@ public final class ControlPlaneSession {
     /** Where the images that managed tasks need go. */
     public void sendImagesTo(Consumer<List<String>> receiver) {
         acs.sendImagesTo(receiver);
+    }
+
+    /** Where the images to pull ahead of their tasks go. */
+    public void sendPrefetchesTo(Consumer<List<ImagePull>> receiver) {
+        acs.sendPrefetchesTo(receiver);
+    }
+
+    /** Sends the status of the pulls that deployments wait for, if there is a connection. */
+    public void reportPrefetches(List<ImagePull.Status> pulls) {
+        acs.send(new AcsMessage.GantryPrefetchStatusMessage(pulls));
     }
 
     private void registrationAnswered(FrontEnd.Answer answer) {

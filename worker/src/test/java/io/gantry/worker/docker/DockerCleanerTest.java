@@ -66,7 +66,8 @@ final class DockerCleanerTest {
                         client,
                         settings,
                         memory,
-                        new DockerImages(client, settings.pullBehavior(), settings.images(), memory))
+                        new DockerImages(client, settings.pullBehavior(), settings.images(), memory),
+                        List::of)
                 .cleanUp(() -> List.of(AcsTask.run(ARN + "known", "web", "1").build()));
 
         assertThat(exists("unknown")).isFalse();

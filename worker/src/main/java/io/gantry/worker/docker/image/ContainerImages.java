@@ -40,6 +40,24 @@ public final class ContainerImages {
         return pull(order, needs.installationImage(order.task(), order.container()));
     }
 
+    /**
+     * Pulls for a task that is never started, and returns the engine's name or id for the image. It asks no registry
+     * for a digest that is here, or for a local build.
+     */
+    String prefetch(AcsTask task, AcsContainer container) throws IOException, InterruptedException {
+        var order = new AgentAction.Pull(new ContainerKey(task.arn(), container.name()), task, container);
+        List<Source> sources = sources(order, needs.installationImage(task, container));
+        for (Source source : sources) {
+            DockerImages.Copy copy = images.accessibleCopy(source.image(), source.access());
+            if (copy != null
+                    && (ImageName.of(source.image()).digest() != null
+                            || new FargateImages.Cached(source, copy).isLocal())) {
+                return copy.id();
+            }
+        }
+        return resolve(order, sources).image();
+    }
+
     private AgentEvent.Pulled pull(AgentAction.Pull order, List<ImageSource> own)
             throws IOException, InterruptedException {
         String local = localImage(order.task(), order.container());

@@ -44,16 +44,53 @@ public final class DockerImages {
     private final ImageSettings settings;
     private final PulledImages memory;
     private final Semaphore slots;
+    private final Runnable check;
+    private final boolean prefetches;
 
     private @Nullable ContainerEngineKind kind;
     private final Map<PullKey, CompletableFuture<@Nullable String>> underWay = new ConcurrentHashMap<>();
 
     public DockerImages(DockerClient client, PullBehavior behavior, ImageSettings settings, PulledImages memory) {
+        this(client, behavior, settings, memory, false, () -> {});
+    }
+
+    private DockerImages(
+            DockerClient client,
+            PullBehavior behavior,
+            ImageSettings settings,
+            PulledImages memory,
+            boolean prefetches,
+            Runnable check) {
+        this.prefetches = prefetches;
+        this.check = check;
         this.client = client;
         this.behavior = behavior;
         this.settings = settings;
         this.memory = memory;
         slots = new Semaphore(settings.parallel(), true);
+    }
+
+    /**
+     * Pulls ahead of tasks by the same rules, but makes one attempt, and shares no pull and no slot with this object.
+     *
+     * @param check runs before and during each pull, and aborts it by throwing
+     */
+    DockerImages separate(Runnable check) {
+        var once = new ImageSettings(
+                settings.memory(),
+                settings.auth(),
+                settings.inactivity(),
+                settings.limit(),
+                settings.parallel(),
+                1,
+                settings.firstPause(),
+                settings.cleanup(),
+                settings.mirrors());
+        return new DockerImages(client, behavior, once, memory, true, check);
+    }
+
+    List<RegistryMirror> mirrors() {
+        return settings.mirrors();
     }
 
     /** Asks for the login once it is needed. */
@@ -119,7 +156,7 @@ public final class DockerImages {
     }
 
     void markUsed(Copy copy) {
-        memory.used(copy.id(), System.currentTimeMillis());
+        memory.used(copy.id(), !prefetches, System.currentTimeMillis());
     }
 
     /**
@@ -155,7 +192,7 @@ public final class DockerImages {
                 // Fails if the task may not read it.
                 var _ = source.login();
             }
-            memory.used(id(here), System.currentTimeMillis());
+            memory.used(id(here), !prefetches, System.currentTimeMillis());
             return cachedDigest(image, here);
         }
         RegistryLogin asked = source.login();
@@ -173,7 +210,7 @@ public final class DockerImages {
                     .addKeyValue("image", image)
                     .addKeyValue("error", failure.getMessage())
                     .log("pull failed, using the image that is here");
-            memory.used(id(here), System.currentTimeMillis());
+            memory.used(id(here), !prefetches, System.currentTimeMillis());
             return cachedDigest(image, here);
         }
     }
@@ -345,6 +382,7 @@ public final class DockerImages {
     private @Nullable String pull(PullKey pullKey, Duration inactivity, Duration limit)
             throws IOException, InterruptedException {
         ImageName name = ImageName.of(pullKey.image());
+        check.run();
         InspectImageResponse before = inspect(pullKey.image());
         if (before != null
                 && name.digest() != null
@@ -363,7 +401,7 @@ public final class DockerImages {
                 .withAuthConfig(authConfig(name, pullKey.login()));
         try (PullProgress progress = new PullProgress(pullKey.image())) {
             command.exec(progress);
-            progress.await(inactivity, limit);
+            progress.await(inactivity, limit, check);
             return remember(pullKey, before, progress);
         }
     }
@@ -390,7 +428,7 @@ public final class DockerImages {
         memory.granted(new PulledImages.Grant(
                 id(now), ImageName.of(image).from(), pullKey.access().reader()));
         boolean isNew = before == null || !id(now).equals(id(before));
-        memory.pulled(id(now), image, isNew, System.currentTimeMillis());
+        memory.pulled(id(now), image, isNew, prefetches, System.currentTimeMillis());
         Long size = now.getSize();
         log.atInfo()
                 .addKeyValue("image", image)

@@ -21,8 +21,12 @@ public final class ImageCleaner {
     private final DockerClient client;
     private final ImageSettings.Cleanup settings;
     private final PulledImages memory;
+    private final boolean keepsTaskImages;
 
-    public ImageCleaner(DockerClient client, ImageSettings.Cleanup settings, PulledImages memory) {
+    public ImageCleaner(
+            DockerClient client, ImageSettings.Cleanup settings, PulledImages memory, PullBehavior behavior) {
+        // As with Amazon's agent, a pull behaviour that prefers the machine's images keeps those of tasks.
+        this.keepsTaskImages = behavior == PullBehavior.PREFER_CACHED || behavior == PullBehavior.PREFER_LOCAL;
         this.client = client;
         this.settings = settings;
         this.memory = memory;
@@ -31,14 +35,19 @@ public final class ImageCleaner {
     /**
      * One round.
      *
-     * @param wanted references of images that tasks need
+     * @param wanted references or ids of images that tasks need
      */
     public void clean(Supplier<? extends Collection<String>> wanted, long nowMillis) {
+        List<PulledImages.Entry> removable = memory.ours().stream()
+                .filter(one -> !keepsTaskImages || one.onlyPrefetched())
+                .toList();
         Set<String> inUse = new HashSet<>();
         for (Container container : client.listContainersCmd().withShowAll(true).exec()) {
             inUse.add(container.getImageId());
         }
-        Set<ImageName> needed = names(wanted.get());
+        Collection<String> references = wanted.get();
+        inUse.addAll(references);
+        Set<ImageName> needed = names(references);
         needed.addAll(names(settings.kept()));
         needed.addAll(names(memory.kept()));
         // An image of the installation's registry is pulled under the name of a node.
@@ -46,14 +55,14 @@ public final class ImageCleaner {
                 .flatMap(name -> Stream.ofNullable(name.digest()))
                 .collect(Collectors.toSet());
         int removed = 0;
-        for (PulledImages.Entry one : memory.ours()) {
+        for (PulledImages.Entry one : removable) {
             boolean isNeeded = inUse.contains(one.id())
                     || names(one.names()).stream()
                             .anyMatch(name -> needed.contains(name) || digests.contains(name.tagOrDigest()));
             boolean isOld =
                     nowMillis - one.pulledAtMillis() >= settings.minimumAge().toMillis();
             if (isNeeded) {
-                memory.used(one.id(), nowMillis);
+                memory.used(one.id(), false, nowMillis);
             } else if (isOld && removed < settings.perRound()) {
                 removed += remove(one) ? 1 : 0;
             }

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     private static final Logger log = LoggerFactory.getLogger(PullProgress.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
     private static final String DIGEST = "Digest: ";
     private static final int PERCENT = 100;
 
@@ -80,7 +81,8 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     }
 
     /** The digest that the registry gave; null if the engine did not say. */
-    @Nullable String digest() {
+    @Nullable
+    String digest() {
         return digest;
     }
 
@@ -93,8 +95,8 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 
-    /** Waits for the pull; throws if it fails, times out or is inactive for too long. */
-    void await(Duration inactivity, Duration limit) throws IOException, InterruptedException {
+    /** Waits for the pull; throws if it fails, times out or is inactive for too long, or if {@code check} throws. */
+    void await(Duration inactivity, Duration limit, Runnable check) throws IOException, InterruptedException {
         long loggedNanos = beganNanos;
         while (true) {
             long now = System.nanoTime();
@@ -108,11 +110,11 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
             if (silent <= 0) {
                 throw new IOException("inactivity time exceeded timeout while pulling image");
             }
-            long untilLog = LOG_INTERVAL_NANOS - (now - loggedNanos);
-            long wait = Math.max(1, Math.min(untilLog, Math.min(silent, left)));
+            long wait = Math.min(CHECK_INTERVAL_NANOS, Math.min(silent, left));
             if (ended.await(wait, TimeUnit.NANOSECONDS)) {
                 break;
             }
+            check.run();
             if (System.nanoTime() - loggedNanos >= LOG_INTERVAL_NANOS) {
                 loggedNanos = System.nanoTime();
                 logProgress();

@@ -48,20 +48,27 @@ public final class PulledImages {
      *
      * @param names references under which it was pulled and that still mean it
      * @param ours it was not on the machine before
+     * @param onlyPrefetched it was pulled ahead of tasks, and no task has used it
      */
-    record Entry(String id, List<String> names, boolean ours, long pulledAtMillis, long usedAtMillis) {
+    record Entry(
+            String id,
+            List<String> names,
+            boolean ours,
+            long pulledAtMillis,
+            long usedAtMillis,
+            boolean onlyPrefetched) {
         Entry {
             names = List.copyOf(names);
         }
 
-        private Entry used(long nowMillis) {
-            return new Entry(id, names, ours, pulledAtMillis, nowMillis);
+        private Entry used(long nowMillis, boolean byTask) {
+            return new Entry(id, names, ours, pulledAtMillis, nowMillis, onlyPrefetched && !byTask);
         }
 
         private Entry without(String name) {
             List<String> others =
                     names.stream().filter(one -> !one.equals(name)).toList();
-            return new Entry(id, others, ours, pulledAtMillis, usedAtMillis);
+            return new Entry(id, others, ours, pulledAtMillis, usedAtMillis, onlyPrefetched);
         }
     }
 
@@ -100,14 +107,16 @@ public final class PulledImages {
      * An image was pulled.
      *
      * @param isNew it was not on the machine before
+     * @param prefetch the pull was not a task's
      */
-    synchronized void pulled(String id, String name, boolean isNew, long nowMillis) {
+    synchronized void pulled(String id, String name, boolean isNew, boolean prefetch, long nowMillis) {
         byId.replaceAll((_, one) -> one.id().equals(id) ? one : one.without(name));
         Entry before = byId.get(id);
         TreeSet<String> names = new TreeSet<>(before == null ? List.of() : before.names());
         names.add(name);
         boolean ours = before == null ? isNew : before.ours() || isNew;
-        byId.put(id, new Entry(id, List.copyOf(names), ours, nowMillis, nowMillis));
+        boolean onlyPrefetched = prefetch && (before == null ? isNew : before.onlyPrefetched());
+        byId.put(id, new Entry(id, List.copyOf(names), ours, nowMillis, nowMillis, onlyPrefetched));
         byId.values().removeIf(one -> one.names().isEmpty() && !one.ours());
         write();
     }
@@ -156,10 +165,10 @@ public final class PulledImages {
         return CompletableFuture.runAsync(this::write, Thread::startVirtualThread);
     }
 
-    synchronized void used(String id, long nowMillis) {
+    synchronized void used(String id, boolean byTask, long nowMillis) {
         Entry one = byId.get(id);
         if (one != null) {
-            byId.put(id, one.used(nowMillis));
+            byId.put(id, one.used(nowMillis, byTask));
             write();
         }
     }

@@ -288,7 +288,7 @@ final class DockerImagesTest {
                 client.createContainerCmd(host + "/used:1").withCmd("/content").exec();
         try {
             PulledImages later = new PulledImages(directory.resolve("images.json"));
-            new ImageCleaner(client, settings.cleanup(), later)
+            new ImageCleaner(client, settings.cleanup(), later, PullBehavior.DEFAULT)
                     .clean(() -> List.of(host + "/wanted:1"), System.currentTimeMillis() + 1);
             assertThat(isHere(host + "/unused:1")).isFalse();
             assertThat(isHere(host + "/used:1")).isTrue();
@@ -311,7 +311,7 @@ final class DockerImagesTest {
         registry().put("app", "1", content + "new");
         pulls.provide(image, NO_LOGIN, SHARED);
 
-        new ImageCleaner(client, settings.cleanup(), memory)
+        new ImageCleaner(client, settings.cleanup(), memory, PullBehavior.DEFAULT)
                 .clean(() -> List.of(image), System.currentTimeMillis() + 1);
         assertThat(isHere(old)).isFalse();
         assertThat(isHere(image)).isTrue();

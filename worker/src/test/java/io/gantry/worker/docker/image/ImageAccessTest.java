@@ -91,7 +91,8 @@ final class ImageAccessTest {
 
     private void cache(String repository, List<String> references) {
         String copy = """
-    {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}""".formatted(ID, repository, repository + DIGEST);
+            {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}\
+            """.formatted(ID, repository, repository + DIGEST);
         references.forEach(each -> engine.on("GET /images/" + each + "/json", FakeContainerEngine.text(200, copy)));
         engine.on(PULL, FakeContainerEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
     }
@@ -191,7 +192,8 @@ final class ImageAccessTest {
     void theOperatorsLoginToTheInstallationIsNotTried() {
         failPulls("unauthorized");
         String logins = """
-    {"localhost:8700": {"username": "AWS", "password": "%s"}}""";
+            {"localhost:8700": {"username": "AWS", "password": "%s"}}\
+            """;
         auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, logins.formatted("eyJjYWxsZXIiOnt9fQ.c2ln"));
         assertDenied("localhost:8700/app:1", "1", "login");
         assertThat(engine.count(PULL)).isOne();
@@ -204,7 +206,8 @@ final class ImageAccessTest {
     @Test
     void aFileWithoutGrantsOpens() throws IOException {
         Path file = Files.writeString(directory.resolve("old.json"), """
-    {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}""");
+            {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}\
+            """);
         assertThat(new PulledImages(file).knows("app:1")).isTrue();
     }
 
@@ -309,12 +312,12 @@ final class ImageAccessTest {
         Path file = directory.resolve("kept.json");
         var memory = new PulledImages(file);
         List.of("postgres:17", NODE + "/123/app" + DIGEST, "unused:1")
-                .forEach(name -> memory.pulled(name, name, true, 0));
+                .forEach(name -> memory.pulled(name, name, true, false, 0));
         memory.keep(List.of("docker.io/library/postgres:17", "123.dkr.ecr.us-east-1.amazonaws.com/app" + DIGEST))
                 .join();
 
         var restarted = new PulledImages(file);
-        var cleaner = new ImageCleaner(client, ImageSettings.Cleanup.defaults(), restarted);
+        var cleaner = new ImageCleaner(client, ImageSettings.Cleanup.defaults(), restarted, PullBehavior.DEFAULT);
         cleaner.clean(List::of, Duration.ofDays(1).toMillis());
         assertThat(restarted.ours())
                 .extracting(PulledImages.Entry::id)

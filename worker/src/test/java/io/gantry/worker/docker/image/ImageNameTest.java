@@ -52,10 +52,10 @@ final class ImageNameTest {
     @Test
     void theLongestKeyDecidesWhoLogsIn() {
         ContainerEngineAuth auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, """
-                        {"https://reg.example.com": {"username": "all", "password": "hush1"},
-                         "reg.example.com/team": {"username": "team", "password": "hush2"},
-                         "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
-                        """);
+            {"https://reg.example.com": {"username": "all", "password": "hush1"},
+             "reg.example.com/team": {"username": "team", "password": "hush2"},
+             "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
+            """);
 
         assertThat(auth.of(ImageName.of("reg.example.com/x")))
                 .extracting("username")
@@ -89,9 +89,9 @@ final class ImageNameTest {
     void pullsAreRememberedOverRestarts(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("images.json");
         PulledImages first = new PulledImages(file);
-        first.pulled("id1", "app:1", true, 10);
-        first.pulled("id2", "base:1", false, 20);
-        first.pulled("id3", "app:1", true, 30);
+        first.pulled("id1", "app:1", true, false, 10);
+        first.pulled("id2", "base:1", false, false, 20);
+        first.pulled("id3", "app:1", true, false, 30);
         PulledImages second = new PulledImages(file);
 
         assertThat(second.knows("app:1")).isTrue();
@@ -100,7 +100,7 @@ final class ImageNameTest {
         assertThat(second.ours())
                 .extracting(PulledImages.Entry::id, PulledImages.Entry::names)
                 .containsExactly(tuple("id1", List.of()), tuple("id3", List.of("app:1")));
-        second.used("id1", 40);
+        second.used("id1", true, 40);
         assertThat(new PulledImages(file).ours()).extracting("id").containsExactly("id3", "id1");
 
         Files.writeString(file, "{\"images\":[{}]}");

@@ -117,7 +117,8 @@ public final class EcsModule implements ServiceModule {
         var grace = new ReconnectGrace(replica, clock, leader);
         grace.start();
         controllers = new EcsControllers(
-                new ServiceLoop(replica, commands, leader, node.ids(), node.random(), grace::covers),
+                new ServiceLoop(
+                        replica, commands, leader, node.ids(), node.random(), grace::covers, sessions::pullWait),
                 new SessionMonitor(replica, commands, node.live(), clock, loops.patrol()),
                 new FailureDetector(replica, commands, clock, leader, grace::covers),
                 new HookLoop(replica, commands, leader, settings.webhooks(), settings.hooks(), authorizer),

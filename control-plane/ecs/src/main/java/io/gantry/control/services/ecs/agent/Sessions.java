@@ -17,6 +17,9 @@ import io.gantry.control.live.LiveStore.Heartbeat;
 import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ecs.agent.payload.PublicS3Endpoint;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
+import io.gantry.control.services.ecs.core.reconcile.PullWait;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,6 +51,8 @@ public final class Sessions implements Replica.Listener {
     private final LiveStore live;
     private final NeededImages images = new NeededImages();
     private final Map<WorkerId, WorkerSession> sessions = new TreeMap<>();
+    private final PrefetchUpdates prefetches;
+    private final PrefetchReports prefetchReports;
     private final Queue<DirtyKeys> dirtyKeys = new ConcurrentLinkedQueue<>();
     private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -73,11 +78,14 @@ public final class Sessions implements Replica.Listener {
         this.context =
                 new SessionContext(replica, commands, clock, timers, node, strictRoles, new CertificateKeys(keyring));
         this.live = live;
+        this.prefetchReports = new PrefetchReports(live, clock, node, Thread::startVirtualThread);
+        this.prefetches = new PrefetchUpdates(context, sessions);
     }
 
     /** Starts listening to the state; call once. */
     public void start() {
         context.replica().addListener(this);
+        prefetchReports.start();
         context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
         context.timers().after(WorkerSession.RESYNC_INTERVAL, this::resetNetworks);
     }
@@ -108,6 +116,11 @@ public final class Sessions implements Replica.Listener {
         images.add(source);
     }
 
+    /** Whether a service's deployment waits for pulls, by the reports of all nodes' workers. Thread-safe. */
+    public PullWait pullWait(ClusterState state, Service service) {
+        return PullWaits.of(state, service, context.clock().nowMillis(), prefetchReports);
+    }
+
     /** Agents connected to this node. */
     public int connections() {
         return connections;
@@ -116,6 +129,7 @@ public final class Sessions implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         note(changes);
+        prefetches.changed(state, changes);
         if (NetworkRenderer.changed(lastApplied, state)
                 || FileSystemDeletionUpdates.changed(lastApplied, state)
                 || FaultUpdates.changed(lastApplied, state)
@@ -205,7 +219,7 @@ public final class Sessions implements Replica.Listener {
     }
 
     private WorkerSession open(SessionContext own, WorkerId worker, long session, String accessKeyId, Outbound agent) {
-        var opened = new WorkerSession(worker, session, accessKeyId, own, agent, this::closed);
+        var opened = new WorkerSession(worker, session, accessKeyId, own, agent, prefetchReports, this::closed);
         context.timers().run(() -> begin(opened));
         return opened;
     }
@@ -223,6 +237,7 @@ public final class Sessions implements Replica.Listener {
         connections = sessions.size();
         publishHeartbeats(List.of(opened));
         opened.open();
+        prefetches.opened(opened);
     }
 
     /** A session whose connect is in the log, but whose agent has left before it began. */
@@ -231,7 +246,9 @@ public final class Sessions implements Replica.Listener {
     }
 
     private void closed(WorkerSession session) {
-        sessions.remove(session.worker(), session);
+        if (sessions.remove(session.worker(), session)) {
+            prefetchReports.reported(session.worker(), List.of());
+        }
         connections = sessions.size();
         live.remove(session.worker(), session.number());
         disconnect(session.context(), session.worker(), session.number(), session.silentMillis());
@@ -245,6 +262,7 @@ public final class Sessions implements Replica.Listener {
     private void publishHeartbeats() {
         context.timers().after(HEARTBEAT_INTERVAL, this::publishHeartbeats);
         context.networks().forgetPatches();
+        prefetchReports.repeat();
         if (!sessions.isEmpty()) {
             publishHeartbeats(sessions.values());
             images.update(

@@ -12,6 +12,7 @@ import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.reconcile.Suspicions;
+import io.gantry.control.services.ecs.core.schedule.StandbyWorkers;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -49,6 +50,7 @@ public final class WorkerSession {
     private final String accessKeyId;
     private final SessionContext context;
     private final Outbound agent;
+    private final PrefetchReports prefetches;
     private final Consumer<WorkerSession> onClosed;
 
     private final NetworkUpdates networks;
@@ -72,7 +74,9 @@ public final class WorkerSession {
             String accessKeyId,
             SessionContext context,
             Outbound agent,
+            PrefetchReports prefetches,
             Consumer<WorkerSession> onClosed) {
+        this.prefetches = prefetches;
         this.worker = worker;
         this.session = session;
         this.accessKeyId = accessKeyId;
@@ -332,6 +336,15 @@ public final class WorkerSession {
         return !closed;
     }
 
+    boolean canPrefetch() {
+        Worker row = row();
+        return row != null && StandbyWorkers.canPrefetch(row);
+    }
+
+    boolean isWritable() {
+        return agent.writable();
+    }
+
     /** Sends the list unless the agent has it. */
     void sendImages(AcsMessage.GantryImagesMessage needed) {
         if (!Objects.equals(needed, images) && agent.writable() && send(needed)) {
@@ -358,6 +371,7 @@ public final class WorkerSession {
                 context.unknownFileSystems()
                         .reported(context.root().state(), context.replica().state(), directories);
             case AcsMessage.GantryFaultStatusMessage report -> faults.received(report);
+            case AcsMessage.GantryPrefetchStatusMessage(var pulls) -> prefetches.reported(worker, pulls);
             case GantryHeartbeatMessage(long number) -> renew(number);
             case AcsMessage.GantryTaskLeasesAck(var held) -> leases.confirmed(held);
             default -> {

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.auth;
 
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
@@ -9,6 +10,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.PrefetchId;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -38,6 +40,11 @@ public final class ExecutionRights {
         return row == null ? task.origin().launchedBy() : row.launchedBy();
     }
 
+    static @Nullable String launchingPrincipalOf(State state, ServiceKey service) {
+        ServiceLauncher row = state.get(ServiceLauncher.TABLE, service);
+        return row == null ? null : row.launchedBy();
+    }
+
     /** The execution role that a task's overrides or definition name, or null. */
     public static @Nullable String namedRole(Task task, TaskDefinitionRow row) {
         String overridden = task.overrides() == null ? null : task.overrides().executionRoleArn();
@@ -47,11 +54,24 @@ public final class ExecutionRights {
 
     /** The named execution role, or else the implicit one. */
     public static AssumedRole roleOf(InstallationIdentity realm, Task task, TaskDefinitionRow row) {
-        String named = namedRole(task, row);
-        return new AssumedRole(
-                named == null ? IamState.arn(realm.account(), IMPLICIT_ROLE) : IamState.roleArn(realm.account(), named),
+        return role(
+                realm,
+                namedRole(task, row),
                 Arn.ecs(realm.region(), realm.account(), "task/" + task.cluster() + '/' + task.id())
-                        .toString(),
+                        .toString());
+    }
+
+    /** The same for the pulls ahead of a deployment's tasks; {@link PrefetchRights} narrows it. */
+    public static AssumedRole roleOf(InstallationIdentity realm, PrefetchId id, TaskDefinitionRow row) {
+        return role(realm, row.definition().executionRoleArn(), id.arn(realm));
+    }
+
+    private static AssumedRole role(InstallationIdentity realm, @Nullable String named, String taskArn) {
+        return new AssumedRole(
+                named == null || named.isEmpty()
+                        ? IamState.arn(realm.account(), IMPLICIT_ROLE)
+                        : IamState.roleArn(realm.account(), named),
+                taskArn,
                 false);
     }
 
@@ -61,12 +81,25 @@ public final class ExecutionRights {
      */
     public static boolean needsImplicitRole(State state, Task task, TaskDefinitionRow row) {
         return namedRole(task, row) == null
-                && (launchingPrincipalOf(state, task) != null || hasSecrets(row) || isOnForeignWorker(state, task));
+                && (launchingPrincipalOf(state, task) != null || hasSecrets(row) || isForeign(state, task.worker()));
     }
 
-    /** Whether a task runs on a worker of the Fargate pool that is registered in another account or region. */
-    private static boolean isOnForeignWorker(State state, Task task) {
-        Worker worker = state.get(EcsTables.WORKERS, task.worker());
+    /** Whether pulls ahead of a deployment's tasks get keys, as such a task on that worker would. */
+    public static boolean getsKeys(State state, PrefetchId id, TaskDefinitionRow row) {
+        return hasNamedRole(row)
+                || launchingPrincipalOf(state, id.service()) != null
+                || hasSecrets(row)
+                || isForeign(state, id.worker());
+    }
+
+    public static boolean hasNamedRole(TaskDefinitionRow row) {
+        String role = row.definition().executionRoleArn();
+        return role != null && !role.isEmpty();
+    }
+
+    /** Whether a worker is in the Fargate pool, and registered in another account or region. */
+    private static boolean isForeign(State state, WorkerId id) {
+        Worker worker = state.get(EcsTables.WORKERS, id);
         return worker != null && FargatePool.isProxy(worker);
     }
 

@@ -13,6 +13,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.PrefetchId;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.auth.ServiceRoles;
@@ -34,20 +35,22 @@ public final class TaskPrincipals implements PrincipalSource {
     private static final int ROLE_ID_LETTERS = 17;
 
     private static final PolicySet MISSING_TASK_ROLE = Principal.fixedPolicy("the default of task roles", """
-            {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
-             "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
-             "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}""");
+        {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
+         "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
+         "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}\
+        """);
 
     private static final PolicySet MISSING_EXECUTION_ROLE =
             Principal.fixedPolicy("the default of execution roles", """
-            {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*",
-             "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
-                        "ssm:GetParameters", "secretsmanager:GetSecretValue",
-                        "s3:GetObject", "s3:GetBucketLocation",
-                        "ecr:GetAuthorizationToken", "ecr:BatchCheckLayerAvailability",
-                        "ecr:GetDownloadUrlForLayer", "ecr:BatchGetImage"]},
-             {"Effect": "Allow", "Resource": "*", "Action": "kms:Decrypt",
-              "Condition": {"Null": {"kms:ViaService": "false"}}}]}""");
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*",
+                 "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
+                            "ssm:GetParameters", "secretsmanager:GetSecretValue",
+                            "s3:GetObject", "s3:GetBucketLocation",
+                            "ecr:GetAuthorizationToken", "ecr:BatchCheckLayerAvailability",
+                            "ecr:GetDownloadUrlForLayer", "ecr:BatchGetImage"]},
+                 {"Effect": "Allow", "Resource": "*", "Action": "kms:Decrypt",
+                  "Condition": {"Null": {"kms:ViaService": "false"}}}]}\
+                """);
 
     private final IamPolicies policies = new IamPolicies();
     private final IamPrincipals iamPrincipals = new IamPrincipals();
@@ -89,12 +92,18 @@ public final class TaskPrincipals implements PrincipalSource {
                     .withKeys(Map.of("gantry:TaskId", List.of(assumed.sessionName())));
         }
         State state = root.in(new AccountRegion(taskArn.region(), taskArn.account()));
-        Task task = ClusterState.of(state).tasks().get(TaskId.parse(assumed.sessionName()));
-        if (task == null) {
-            return null;
-        }
-        String launchedBy = ExecutionRights.launchingPrincipalOf(state, task);
         Principal principal = Principal.of(assumed, id, MISSING_EXECUTION_ROLE);
+        PrefetchId prefetch = PrefetchId.find(taskArn);
+        if (prefetch != null) {
+            return limited(root, principal, ExecutionRights.launchingPrincipalOf(state, prefetch.service()), taskArn);
+        }
+        Task task = ClusterState.of(state).tasks().get(TaskId.parse(assumed.sessionName()));
+        return task == null
+                ? null
+                : limited(root, principal, ExecutionRights.launchingPrincipalOf(state, task), taskArn);
+    }
+
+    private @Nullable Principal limited(State root, Principal principal, @Nullable String launchedBy, Arn taskArn) {
         if (launchedBy == null) {
             return principal;
         }

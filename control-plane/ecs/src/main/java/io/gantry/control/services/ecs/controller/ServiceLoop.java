@@ -12,6 +12,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ManagedPlan;
+import io.gantry.control.services.ecs.core.reconcile.PullWait;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler.Result;
 import io.gantry.control.services.ecs.core.reconcile.StaleHealth;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,7 @@ public final class ServiceLoop {
     private final IdSource ids;
     private final RandomGenerator random;
     private final Predicate<Worker> reconnecting;
+    private final BiFunction<ClusterState, Service, PullWait> pulls;
     private final Set<ServiceKey> dirty = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final InFlightPlans underWay = new InFlightPlans();
@@ -74,6 +77,8 @@ public final class ServiceLoop {
     /** Services in their cooldown. */
     private final Set<ServiceKey> coolingDown = new HashSet<>();
 
+    private final Set<ServiceKey> awaitingPulls = new HashSet<>();
+
     private volatile boolean running;
     private boolean retrying;
 
@@ -81,7 +86,7 @@ public final class ServiceLoop {
     private boolean contended;
 
     public ServiceLoop(Replica replica, CommandLog commands, Timers timers, IdSource ids, RandomGenerator random) {
-        this(replica, commands, timers, ids, random, _ -> false);
+        this(replica, commands, timers, ids, random, _ -> false, (_, _) -> PullWait.NONE);
     }
 
     /** Trusts no failed health check of a worker that may be {@code reconnecting}. */
@@ -91,7 +96,9 @@ public final class ServiceLoop {
             Timers timers,
             IdSource ids,
             RandomGenerator random,
-            Predicate<Worker> reconnecting) {
+            Predicate<Worker> reconnecting,
+            BiFunction<ClusterState, Service, PullWait> pulls) {
+        this.pulls = pulls;
         this.reconnecting = reconnecting;
         this.replica = replica;
         this.commands = commands;
@@ -102,7 +109,8 @@ public final class ServiceLoop {
 
     /** The same for another region or account. */
     ServiceLoop in(AccountRegion namespace) {
-        return new ServiceLoop(replica.in(namespace), commands.within(namespace), timers, ids, random, reconnecting);
+        return new ServiceLoop(
+                replica.in(namespace), commands.within(namespace), timers, ids, random, reconnecting, pulls);
     }
 
     /** Starts a term, in which all services are reconciled first. */
@@ -210,7 +218,8 @@ public final class ServiceLoop {
             lacking.remove(key);
             return;
         }
-        Result found = Reconciler.reconcile(underWay.withReservations(state), service, ids, random);
+        Result found =
+                Reconciler.reconcile(underWay.withReservations(state), service, ids, random, pullWait(state, service));
         CommitPlan plan = stale ? StaleHealth.restrict(state, service, found.plan()) : found.plan();
         startCooldown(service, plan == null ? IDLE_COOLDOWN_PER_TASK : COOLDOWN_PER_TASK);
         contended = plan != null && plan.complaint() != null && !underWay.isEmpty();
@@ -223,6 +232,21 @@ public final class ServiceLoop {
         if (plan != null) {
             submit(key, plan);
         }
+    }
+
+    /** Also schedules the next reconciliation of a service that waits. */
+    private PullWait pullWait(ClusterState state, Service service) {
+        PullWait wait = pulls.apply(state, service);
+        ServiceKey key = service.key();
+        Duration poll = wait.poll();
+        if (poll != null && awaitingPulls.add(key)) {
+            timers.after(poll, () -> {
+                awaitingPulls.remove(key);
+                dirty.add(key);
+                reconcileIfDirty(key);
+            });
+        }
+        return wait;
     }
 
     private void reconcileDaemon(ClusterState state, @Nullable ManagedDaemon daemon) {

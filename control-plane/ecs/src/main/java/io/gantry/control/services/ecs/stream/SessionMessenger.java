@@ -21,8 +21,8 @@ public final class SessionMessenger implements WorkerMessenger {
     }
 
     private void passOn(Notice notice) {
-        AcsMessage message = AcsCodec.decode(notice.frame());
         WorkerId worker = WorkerId.find(notice.worker());
+        AcsMessage message = worker == null ? null : AcsCodec.decode(notice.frame());
         if (message != null && worker != null) {
             // Every node gets the notice, but only one has the worker's session.
             var _ = sessions.send(worker, message);

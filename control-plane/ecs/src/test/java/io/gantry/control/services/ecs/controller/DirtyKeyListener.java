@@ -7,7 +7,13 @@ import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.util.function.Supplier;
 
 /** Marks the keys that each applied command changes as dirty in the current leader's loop. */
-record DirtyKeyListener(Supplier<ServiceLoop> leader) implements Replica.Listener {
+public record DirtyKeyListener(Supplier<ServiceLoop> leader) implements Replica.Listener {
+    /** Runs a loop as the leader would. */
+    public static void start(Replica replica, ServiceLoop loop) {
+        replica.addListener(new DirtyKeyListener(() -> loop));
+        loop.start();
+    }
+
     @Override
     public void applied(State state, Changes changes) {
         leader.get().markDirty(DirtyKeys.of(changes));

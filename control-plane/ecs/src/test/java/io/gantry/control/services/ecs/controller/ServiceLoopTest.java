@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
+import io.gantry.control.services.ecs.core.reconcile.PullWait;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -36,8 +37,14 @@ class ServiceLoopTest {
     @Test
     void aHealthCheckFromBeforeAnOutageReplacesNothingButMissingTasksAreStarted() {
         cluster.connect(cluster.worker());
-        var afterOutage =
-                new ServiceLoop(cluster.log, cluster.log, cluster.time, cluster.ids, cluster.random, _ -> true);
+        var afterOutage = new ServiceLoop(
+                cluster.log,
+                cluster.log,
+                cluster.time,
+                cluster.ids,
+                cluster.random,
+                _ -> true,
+                (_, _) -> PullWait.NONE);
         cluster.log.addListener(new DirtyKeyListener(() -> afterOutage));
         afterOutage.start();
         cluster.log.apply(new ServiceCommand.CreateService(

@@ -15,6 +15,7 @@ import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.core.RepositoryId;
 import io.gantry.control.services.ecr.core.StoredImage;
 import io.gantry.control.services.ecs.auth.ExecutionRights;
+import io.gantry.control.services.ecs.auth.PrefetchRights;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
@@ -168,7 +169,7 @@ public final class TaskImages {
 
     /**
      * The implicit roles of a worker's tasks that are of its own account, have no execution role, and name a
-     * repository.
+     * repository. If there are none, those of such deployments whose images it pulls ahead.
      */
     static List<AssumedRole> rolesNeeding(State root, WorkerKey worker, RepositoryId repository) {
         WorkerId instance = worker.instance();
@@ -185,14 +186,24 @@ public final class TaskImages {
                 TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
                 if (row != null
                         && ExecutionRights.namedRole(task, row) == null
-                        && row.definition().containerDefinitions().stream()
-                                .map(each -> locate(root, realm.home(), each.image()))
-                                .anyMatch(repository::equals)) {
+                        && names(root, realm.home(), row, repository)) {
                     roles.add(ExecutionRights.roleOf(realm, task, row));
                 }
             }
         }
-        return roles;
+        return roles.isEmpty()
+                ? PrefetchRights.implicitRoles(
+                                ClusterState.of(root.in(worker.region())),
+                                instance,
+                                row -> names(root, worker.region(), row, repository))
+                        .toList()
+                : roles;
+    }
+
+    private static boolean names(State root, AccountRegion region, TaskDefinitionRow row, RepositoryId repository) {
+        return row.definition().containerDefinitions().stream()
+                .map(each -> locate(root, region, each.image()))
+                .anyMatch(repository::equals);
     }
 
     /** The existing repository that a task reaches with an image of the repository with this ARN, or null. */

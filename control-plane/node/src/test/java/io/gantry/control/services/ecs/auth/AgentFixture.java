@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.PayloadMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.common.acs.ImagePull;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.TestNode;
 import io.gantry.control.admin.WorkerKeyCalls;
@@ -34,6 +35,7 @@ abstract class AgentFixture {
     final AwsCredentials workerKey;
     final String instance;
     final List<AcsTask> received = new ArrayList<>();
+    final List<ImagePull> prefetches = new ArrayList<>();
 
     AgentFixture(TestNode node) {
         this.node = node;
@@ -51,6 +53,8 @@ abstract class AgentFixture {
                         "com.amazonaws.ecs.capability.ecr-auth",
                         "ecs.capability.execution-role-ecr-pull",
                         "ecs.capability.execution-role-awslogs",
+                        "ecs.capability.private-registry-authentication.secretsmanager",
+                        AcsMessage.GantryPrefetchMessage.CAPABILITY,
                         AcsMessage.GantryLeaseMessage.CAPABILITY)
                 .map(name -> Attribute.builder().name(name).build())
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -73,6 +77,8 @@ abstract class AgentFixture {
                     public void send(AcsMessage message) {
                         if (message instanceof PayloadMessage payload) {
                             received.addAll(payload.tasks());
+                        } else if (message instanceof AcsMessage.GantryPrefetchMessage(var pulls)) {
+                            prefetches.addAll(pulls);
                         }
                     }
 

@@ -6,10 +6,15 @@ import static io.gantry.control.services.sts.Iam.allow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.EcrImage;
+import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.TestNode;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.sts.Iam;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -329,7 +334,12 @@ class ExecutionRightsTest extends AgentFixture {
     }
 
     private JsonNode resolve(AwsCredentials key) {
-        URI uri = URI.create("http://localhost/v2/_resolve?image=" + URLEncoder.encode(IMAGE, StandardCharsets.UTF_8));
+        return resolve(key, IMAGE);
+    }
+
+    private JsonNode resolve(AwsCredentials key, String image) {
+        URI uri = URI.create(
+                "http://localhost/v2/_resolve?node=true&image=" + URLEncoder.encode(image, StandardCharsets.UTF_8));
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         headers.put("host", "localhost");
         headers.putAll(SigV4Signer.sign(
@@ -402,5 +412,120 @@ class ExecutionRightsTest extends AgentFixture {
                 .hasMessageContaining(denial);
         iam.role("job", Iam.trust("Service", "scheduler.amazonaws.com"));
         assertThatThrownBy(() -> schedule(bob, role("admin/job"))).hasMessageContaining(denial);
+    }
+
+    /** Deploys a definition as ann, and returns the keys for the pull ahead of its tasks. */
+    private AwsCredentials prefetch(String family) {
+        return keys(prefetch(ecs(ann), family).executionRoleCredentials());
+    }
+
+    private AcsTask prefetch(EcsClient launcher, String family) {
+        root.createService(r -> r.serviceName("web")
+                .taskDefinition("app")
+                .desiredCount(1)
+                .deploymentConfiguration(c -> c.minimumHealthyPercent(0).maximumPercent(100)));
+        TaskId task = TaskId.parse(latest().arn().replaceFirst(".*/", ""));
+        node.log
+                .submit(new TaskCommand.ObserveTasks(
+                        List.of(new TaskCommand.Observation(task, Task.Status.RUNNING, null, List.of(), 0, 0, 0))))
+                .join();
+        launcher.updateService(r -> r.service("web").taskDefinition(family).forceNewDeployment(true));
+        node.time.advance(Duration.ofSeconds(1));
+        return prefetches.getLast().task();
+    }
+
+    /** Returns the URI of a new repository at a node's address. */
+    private String createRepository(String name) {
+        node.client(EcrClient.builder()).createRepository(r -> r.repositoryName(name));
+        return "node.example.com/" + name;
+    }
+
+    private void register(String family, String image) {
+        root.registerTaskDefinition(r -> r.family(family)
+                .containerDefinitions(c -> c.name("main").image(image).memory(16)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "URI:1",
+                ACCOUNT + ".dkr.ecr.us-east-1.amazonaws.com/team/next:1",
+                "444455556666.dkr.ecr.eu-west-1.amazonaws.com/team/next"
+            })
+    void aPullAheadOfTasksReachesOnlyTheRepositoriesOfItsDefinition(String form) {
+        String image = form.replace("URI", createRepository("team/next"));
+        String other = createRepository("other");
+        register("next", image);
+        grant("*");
+        AwsCredentials key = prefetch("next");
+
+        assertThat(resolve(key, image).has("password")).isTrue();
+        assertThat(resolve(key, other).toString()).contains("DENIED", "which only pulls the images");
+    }
+
+    @Test
+    void aPullAheadOfTasksThatGetNoKeysUsesTheWorkersKey() {
+        String image = createRepository("next");
+        String other = createRepository("other");
+        register("next", image);
+        assertThat(resolve(workerKey, image).toString()).contains("DENIED");
+
+        assertThat(prefetch(root, "next").executionRoleCredentials()).isNull();
+        assertThat(resolve(workerKey, image).has("password")).isTrue();
+        assertThat(resolve(workerKey, other).toString()).contains("DENIED");
+    }
+
+    @Test
+    void revokingAWorkerEndsTheKeysForItsPullsAheadOfTasks() {
+        createRepository("app");
+        grant("*");
+        AwsCredentials key = prefetch("app");
+        assertThat(resolve(key).has("password")).isTrue();
+
+        node.log.submit(new WorkerKeyCommand.Revoke(workerKey.accessKeyId())).join();
+        assertThat(resolve(key).toString()).contains("DENIED");
+    }
+
+    @Test
+    void aPullAheadOfTasksNeedsTheLaunchersRightsAndGetsNoOthers() {
+        node.client(EcrClient.builder()).createRepository(r -> r.repositoryName("app"));
+        AwsCredentials key = prefetch("app");
+        assertThat(resolve(key).toString()).contains("DENIED", ANN_DENIED);
+
+        grant("*");
+        assertThat(resolve(key).has("password")).isTrue();
+        assertThatThrownBy(() -> readSecret(key)).hasMessageContaining("which only pulls the images");
+        assertThatThrownBy(() -> readParameter(key)).hasMessageContaining("which only pulls the images");
+
+        root.deleteService(r -> r.service("web").force(true));
+        assertThat(resolve(key).toString()).contains("DENIED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name", "arn", "partial", "foreign"})
+    void aPullAheadOfTasksReadsOnlyItsLoginAndOnlyIfTheRoleMay(String form) {
+        String arn =
+                secrets.createSecret(r -> r.name("login").secretString("one")).arn();
+        String login = switch (form) {
+            case "name" -> "login";
+            case "arn" -> arn;
+            case "partial" -> arn.substring(0, arn.lastIndexOf('-'));
+            default -> "arn:aws:secretsmanager:us-east-1:444455556666:secret:login-AbCdEf";
+        };
+        String role = iam.role("pull", Iam.trust("Service", "ecs-tasks.amazonaws.com"), allow("logs:*", "*"));
+        root.registerTaskDefinition(r -> r.family("private")
+                .executionRoleArn(role)
+                .containerDefinitions(c -> c.name("main")
+                        .image("registry.example.com/app")
+                        .repositoryCredentials(each -> each.credentialsParameter(login))
+                        .memory(16)));
+        AwsCredentials key = prefetch("private");
+        SecretsManagerClient client = node.client(SecretsManagerClient.builder(), REGION, key);
+        assertThatThrownBy(() -> client.getSecretValue(r -> r.secretId(login))).hasMessageContaining("not authorized");
+
+        iam.client()
+                .putRolePolicy(r -> r.roleName("pull").policyName("all").policyDocument(Iam.policy(allow("*", "*"))));
+        assertThat(client.getSecretValue(r -> r.secretId(login)).secretString()).isEqualTo("one");
+        assertThatThrownBy(() -> readSecret(key)).hasMessageContaining("which only pulls the images");
     }
 }

@@ -143,6 +143,24 @@ public final class Payloads {
                 .build();
     }
 
+    /** A task with only what the pulls of a deployment's images need, without credentials. */
+    public AcsTask prefetch(
+            String arn,
+            TaskDefinitionRow row,
+            List<ContainerDefinition> containers,
+            Map<String, String> digests,
+            String launchType) {
+        TaskDefinition definition = row.definition();
+        return AcsTask.run(arn, definition.family(), Integer.toString(row.key().revision()))
+                .launchType(launchType)
+                .containers(containers.stream()
+                        .map(each -> AcsContainer.of(each.name(), image(each, digests))
+                                .registryAuthentication(registry(each, definition))
+                                .build())
+                        .toList())
+                .build();
+    }
+
     private List<AcsContainer> containers(Task task, TaskDefinition definition, Map<String, String> digests) {
         boolean fargate = isFargate(task);
         // A daemon runs on its cluster's own workers, without Fargate's restrictions.

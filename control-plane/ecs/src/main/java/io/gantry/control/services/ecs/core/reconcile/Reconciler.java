@@ -42,6 +42,7 @@ public final class Reconciler {
     private final @Nullable SourceRevision source;
     private final IdSource ids;
     private final RandomGenerator random;
+    private final PullWait pulls;
 
     /**
      * The result of reconciling a service.
@@ -53,7 +54,8 @@ public final class Reconciler {
         private static final Result NOTHING = new Result(null, 0);
     }
 
-    private Reconciler(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
+    private Reconciler(ClusterState state, Service service, IdSource ids, RandomGenerator random, PullWait pulls) {
+        this.pulls = pulls;
         this.state = state;
         this.service = service;
         this.serviceTasks = ServiceTasks.of(state, service);
@@ -67,18 +69,19 @@ public final class Reconciler {
      * update: start up to maximumPercent, stop down to minimumHealthyPercent.
      */
     public static @Nullable CommitPlan next(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
-        return reconcile(state, service, ids, random).plan();
+        return reconcile(state, service, ids, random, PullWait.NONE).plan();
     }
 
-    /** Like {@link #next}, and also reports how many tasks are missing. */
-    public static Result reconcile(ClusterState state, Service service, IdSource ids, RandomGenerator random) {
+    /** Like {@link #next}, but may wait for pulls, and also reports how many tasks are missing. */
+    public static Result reconcile(
+            ClusterState state, Service service, IdSource ids, RandomGenerator random, PullWait pulls) {
         if (!service.active()) {
             return Result.NOTHING;
         }
         if (service.daemon()) {
             CommitPlan plan = DaemonPlan.next(state, service, ids);
             return plan == null
-                    ? new Result(null, new Reconciler(state, service, ids, random).missing())
+                    ? new Result(null, new Reconciler(state, service, ids, random, pulls).missing())
                     : new Result(plan, 0);
         }
         List<Service> lanes = new ArrayList<>(Lanes.of(service));
@@ -88,7 +91,7 @@ public final class Reconciler {
         }
         int missing = 0;
         for (Service lane : lanes) {
-            var reconciler = new Reconciler(state, lane, ids, random);
+            var reconciler = new Reconciler(state, lane, ids, random, pulls);
             CommitPlan plan = reconciler.next();
             if (plan != null) {
                 return new Result(plan, 0);
@@ -259,7 +262,8 @@ public final class Reconciler {
         var order = new StopOrder(state, serviceTasks, random);
         Stream<Task> surplus = serviceTasks.excess() == 0 ? Stream.of() : surplus(order);
         Stream<Task> unhealthy = maxUnhealthy == 0 ? Stream.of() : order.unhealthy();
-        Stream<Task> leaving = serviceTasks.leaving().isEmpty() ? Stream.of() : order.leaving();
+        Stream<Task> leaving =
+                serviceTasks.leaving().isEmpty() ? Stream.of() : pulls.stoppable(serviceTasks, order.leaving());
         return Stream.of(surplus, unhealthy.limit(maxUnhealthy), leaving).flatMap(tasks -> tasks);
     }
 
@@ -275,6 +279,10 @@ public final class Reconciler {
     private @Nullable String eventMessage(SplitPlan plan, List<TaskId> stops, int helped) {
         if (plan.unplaced() > helped) {
             return unplaced(service, plan);
+        }
+        String aboutPulls = pulls.event();
+        if (aboutPulls != null && !service.hasRecentEvent(aboutPulls, state.nowMillis())) {
+            return aboutPulls;
         }
         return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0
                 ? null

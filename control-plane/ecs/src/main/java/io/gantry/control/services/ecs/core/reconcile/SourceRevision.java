@@ -105,7 +105,10 @@ public record SourceRevision(ServiceTasks tasks, Deployment deployment) {
 
     /** The service with this revision as its primary one, from which tasks are launched. */
     public Service asService(ClusterState state) {
-        Service service = tasks.service();
+        return asService(state, tasks.service(), deployment);
+    }
+
+    static Service asService(ClusterState state, Service service, Deployment deployment) {
         ServiceRevision revision =
                 state.releases().revisions().get(new ServiceRevision.Key(service.key(), deployment.number()));
         var spec = revision == null

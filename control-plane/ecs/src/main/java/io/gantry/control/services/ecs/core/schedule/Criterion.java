@@ -14,7 +14,8 @@ import software.amazon.awssdk.services.ecs.model.PlacementStrategyType;
 
 /**
  * One sort key of the placement strategies. New tasks go where its value is lowest, and scale-in stops tasks where it
- * is highest. Ties go to the next criterion, and are finally broken at random.
+ * is highest. Ties go to the next criterion, and are finally broken at random, or in the order of
+ * {@link StandbyWorkers}.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-placement-strategies.html">Task
  *     placement strategies</a>

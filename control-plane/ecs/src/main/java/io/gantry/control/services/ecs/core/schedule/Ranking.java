@@ -24,6 +24,9 @@ final class Ranking {
     /** Lifts what has no value behind everything that has one. */
     private static final long LAST = 1L << 40;
 
+    /** Above any one exponential draw. */
+    private static final double LAST_TIE_BREAKER = 1_000;
+
     private final List<Criterion> criteria;
     private final int sign;
     private final RandomGenerator random;
@@ -83,17 +86,28 @@ final class Ranking {
 
     /** Lets a worker be chosen, with what it is now. */
     void add(Candidate candidate) {
+        // Exponential and added up, chance is as fair to one that was just chosen as to the others.
+        add(candidate, candidate.tieBreaker() + random.nextExponential());
+    }
+
+    /** The same, but it loses ties to all that were added in another way. */
+    void addLastAmongEquals(Candidate candidate) {
+        add(candidate, Math.max(candidate.tieBreaker(), LAST_TIE_BREAKER) + random.nextExponential());
+    }
+
+    /** The same with a given tie-breaker, of which the lowest wins. */
+    void add(Candidate candidate, double tieBreaker) {
         var rates = new long[criteria.size()];
         for (int i = 0; i < rates.length; i++) {
             rates[i] = criteria.get(i) instanceof PerInstance own ? own.of(candidate.worker(), candidate.ofGroup()) : 0;
         }
-        // Exponential and added up, chance is as fair to one that was just chosen as to the others.
-        candidate.rate(rates, candidate.tieBreaker() + random.nextExponential());
+        candidate.rate(rates, tieBreaker);
         tier(candidate.worker()).candidates.add(candidate);
     }
 
     /** Takes the best out; null if there is none left. */
-    @Nullable Candidate poll() {
+    @Nullable
+    Candidate poll() {
         Tier best = null;
         for (Tier tier : tiers.values()) {
             if (!tier.candidates.isEmpty() && (best == null || compare(tier, best) < 0)) {

@@ -16,6 +16,7 @@ final class Search {
     private final Ranking ranking;
     private final List<DaemonNeed> daemons;
     private final List<Refusal> refusals = new ArrayList<>();
+    private final boolean prefersStandbys;
     private int found;
 
     Search(ClusterState state, Demand demand, RandomGenerator random) {
@@ -28,6 +29,7 @@ final class Search {
         this.filter = filter;
         this.ranking = Ranking.forPlacing(Criterion.forPlacing(state, demand), random);
         this.daemons = DaemonNeed.in(state, demand.cluster());
+        this.prefersStandbys = StandbyWorkers.breaksTies(state, demand);
     }
 
     /** Container instances that have room for a task. */
@@ -60,11 +62,22 @@ final class Search {
         }
         Worker left = kept(state, demand, DaemonNeed.kept(state, daemons, worker));
         Reason reason = filter.refusal(left);
-        if (reason == null) {
-            ranking.add(new Candidate(left, ofGroup));
-            found++;
-        } else {
+        if (reason != null) {
             refusals.add(new Refusal(worker.id(), reason));
+            return;
+        }
+        found++;
+        rank(new Candidate(left, ofGroup));
+    }
+
+    private void rank(Candidate candidate) {
+        if (prefersStandbys && candidate.ofGroup() > 0) {
+            ranking.addLastAmongEquals(candidate);
+        } else if (prefersStandbys && StandbyWorkers.canPrefetch(candidate.worker())) {
+            ranking.add(
+                    candidate, StandbyWorkers.rank(demand, candidate.worker().id()));
+        } else {
+            ranking.add(candidate);
         }
     }
 
@@ -87,7 +100,7 @@ final class Search {
             ranking.count(best.worker(), 1);
             Reason full = filter.refusal(best.worker());
             if (full == null) {
-                ranking.add(best);
+                rank(best);
             } else {
                 refusals.add(new Refusal(best.worker().id(), full));
             }
