@@ -99,6 +99,10 @@ final class DeployBench implements Callable<Integer> {
             var service = new BalancedService(api);
             var results = new Results(new HashMap<>(), new ArrayList<>());
             scale(service, 2);
+            // The first calls of this process take long.
+            var warmUp = new SteadyCalls(service.url);
+            Thread.sleep(Duration.ofSeconds(3));
+            var _ = warmUp.stop();
             for (int run = 0; run < runs; run++) {
                 Long pid = engine.inspectOne().getState().getPidLong();
                 results.losses()

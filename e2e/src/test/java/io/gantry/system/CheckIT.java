@@ -132,7 +132,7 @@ final class CheckIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             PublicSubnetB | '!Select [1, !Cidr [!Ref VpcCidr, 4, 8]]' | 10.9.0.0/24
-            TargetGroup   | 'HealthCheckTimeoutSeconds: 2'            | 'HealthCheckTimeoutSeconds: 9'
+            TargetGroup   | 'HealthCheckPath: /health'                | 'HealthCheckTimeoutSeconds: 40'
             AdminRule     | 'StatusCode: "403"'                       | 'StatusCode: "303"'
             LogGroup      | 'LogDays: 7'                              | 'LogDays: 8'
             ExecutionRole | AmazonECSTaskExecutionRolePolicy          | Unknown

@@ -65,12 +65,12 @@ public final class DockerRuntimeTest {
         assertThat(busybox).as("these tests need the package busybox-static").exists();
         Files.copy(busybox, context.resolve("busybox"));
         Files.writeString(context.resolve("Dockerfile"), """
-                FROM scratch
-                COPY busybox /bin/busybox
-                COPY busybox /bin/sh
-                ENV PATH=/bin
-                CMD ["sh"]
-                """);
+            FROM scratch
+            COPY busybox /bin/busybox
+            COPY busybox /bin/sh
+            ENV PATH=/bin
+            CMD ["sh"]
+            """);
         try (DockerClient client = DockerConnection.open();
                 BuildImageResultCallback result = new BuildImageResultCallback()) {
             client.buildImageCmd(context.toFile()).withTags(Set.of(IMAGE)).exec(result);
@@ -339,6 +339,21 @@ public final class DockerRuntimeTest {
     void healthChecksAreReported() throws Exception {
         String check = "{\"Healthcheck\":{\"Test\":[\"CMD-SHELL\",\"exit 0\"],\"Interval\":1000000000,"
                 + "\"Timeout\":1000000000,\"Retries\":1}}";
+        run(shell("web", "busybox sleep 100")
+                .reportsHealth(true)
+                .dockerConfig(new DockerConfig("1.19", check, null))
+                .build());
+
+        assertThat(next(AgentEvent.HealthChanged.class).health()).isEqualTo(AgentEvent.Health.HEALTHY);
+    }
+
+    @Test
+    void aNewContainerIsHealthyLongBeforeItsFirstRegularCheck() throws Exception {
+        // The command fails twice, and one counted failure would make the container unhealthy.
+        String check = """
+            {"Healthcheck": {"Test": ["CMD-SHELL", "echo >>/runs; [ $(busybox wc -l </runs) = 3 ]"],
+                             "Interval": 300000000000, "Retries": 1}}\
+            """;
         run(shell("web", "busybox sleep 100")
                 .reportsHealth(true)
                 .dockerConfig(new DockerConfig("1.19", check, null))
