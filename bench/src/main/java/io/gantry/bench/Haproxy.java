@@ -10,12 +10,12 @@ final class Haproxy {
     static final String LOOPBACK = "127.0.0.1";
 
     private static final String DEFAULTS = """
-        defaults
-          mode http
-          timeout connect 10s
-          timeout client 600s
-          timeout server 600s
-        """;
+            defaults
+              mode http
+              timeout connect 10s
+              timeout client 600s
+              timeout server 600s
+            """;
 
     private Haproxy() {}
 
@@ -34,10 +34,10 @@ final class Haproxy {
                 "global\n  nbthread 1\n  no strict-limits\n  maxconn " + (2000 + 5 * addresses) + '\n' + DEFAULTS);
         for (int target = 0; target < 2; target++) {
             config.append("""
-                frontend target%d
-                  bind %s:%d
-                  http-request return status 200 content-type text/plain string "%s\\n"
-                """.formatted(target, LOOPBACK, port + target, body(target)));
+                    frontend target%d
+                      bind %s:%d
+                      http-request return status 200 content-type text/plain string "%s\\n"
+                    """.formatted(target, LOOPBACK, port + target, body(target)));
         }
         for (int index = 0; index < addresses; index++) {
             config.append("  bind %s:%d\n".formatted(address(index), port + 1));
@@ -50,14 +50,14 @@ final class Haproxy {
         int port = Scratch.freePorts(2);
         var config = new StringBuilder("global\n  no strict-limits\n  maxconn " + (clients + 1000) + '\n' + DEFAULTS)
                 .append("""
-                    frontend proxy
-                      bind %1$s:%2$d
-                      bind %1$s:%3$d ssl crt '%4$s'
-                      option forwardfor
-                      http-request set-header X-Forwarded-Proto %%[ssl_fc,iif(https,http)]
-                      http-request set-header X-Forwarded-Port %%[dst_port]
-                      http-request set-header X-Amzn-Trace-Id Root=%%[uuid]
-                    """.formatted(LOOPBACK, port, port + 1, keyAndChain));
+                frontend proxy
+                  bind %1$s:%2$d
+                  bind %1$s:%3$d ssl crt '%4$s'
+                  option forwardfor
+                  http-request set-header X-Forwarded-Proto %%[ssl_fc,iif(https,http)]
+                  http-request set-header X-Forwarded-Port %%[dst_port]
+                  http-request set-header X-Amzn-Trace-Id Root=%%[uuid]
+                """.formatted(LOOPBACK, port, port + 1, keyAndChain));
         for (int rule = 1; rule <= ProxyUnderTest.RULES; rule++) {
             config.append("  use_backend targets if { path_beg %s }\n".formatted(ProxyUnderTest.prefix(rule)));
         }

@@ -200,9 +200,9 @@ final class HttpsGuideIT {
 
     private static boolean leads(Host server) {
         String status = server.shell("""
-            token=$(sed -n 's/^status-token: "\\(.*\\)"/\\1/p' /etc/gantry/control-plane.yaml)
-            curl -sm5 --cacert /etc/gantry/ca.pem -H "Authorization: Bearer $token" https://%s:8700/status || true
-            """.formatted(server.address));
+                token=$(sed -n 's/^status-token: "\\(.*\\)"/\\1/p' /etc/gantry/control-plane.yaml)
+                curl -sm5 --cacert /etc/gantry/ca.pem -H "Authorization: Bearer $token" https://%s:8700/status || true
+                """.formatted(server.address));
         return Pattern.compile("(?i)\"role\" *: *\"leader\"").matcher(status).find();
     }
 

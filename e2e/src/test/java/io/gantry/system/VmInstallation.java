@@ -90,10 +90,10 @@ final class VmInstallation implements AutoCloseable {
     /** Sets a setting, and restarts the node. */
     void setOnNode(String name, Object value) {
         lan.run("sh", "-ec", """
-            sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
-            pkill -f 'control-plane --confi[g]'
-            while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
-            """, name, value.toString());
+                sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
+                pkill -f 'control-plane --confi[g]'
+                while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
+                """, name, value.toString());
         lan.run(Host.gantry("init", "--root", lan.directory.toString(), "--address", lan.address));
     }
 
@@ -124,9 +124,9 @@ final class VmInstallation implements AutoCloseable {
         String image = REGISTRY + '/' + repository + ":1";
         aws("ecr", "create-repository", "--repository-name", repository);
         lan.run("sh", "-ec", """
-            skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
-                --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
-            """, REGISTRY, source, image);
+                skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
+                    --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
+                """, REGISTRY, source, image);
         return image;
     }
 

@@ -499,8 +499,7 @@ final class WorkerParts implements AutoCloseable {
     }
 
     /** The name the control plane gave this worker; null until it did. */
-    @Nullable
-    String containerInstanceArn() {
+    @Nullable String containerInstanceArn() {
         return journal.identity().containerInstanceArn();
     }
 

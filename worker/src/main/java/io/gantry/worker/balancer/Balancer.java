@@ -46,8 +46,7 @@ final class Balancer {
     final QueuedUploads uploads = new QueuedUploads();
     final Reachability reachability = new Reachability(this);
 
-    @Nullable
-    AccessLog accessLog;
+    @Nullable AccessLog accessLog;
 
     private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
@@ -119,8 +118,7 @@ final class Balancer {
     }
 
     /** Picks the group that the token names if the action still has it, or else one by weight. */
-    @Nullable
-    TargetGroup group(Forward forward, @Nullable String stickyToken) {
+    @Nullable TargetGroup group(Forward forward, @Nullable String stickyToken) {
         if (stickyToken != null) {
             for (Weighted each : forward.groups()) {
                 TargetGroup group = groups.get(each.targetGroupArn());

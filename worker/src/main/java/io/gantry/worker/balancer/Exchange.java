@@ -25,8 +25,7 @@ final class Exchange implements Upstream.User {
     final @Nullable AccessLogEntry entry;
 
     /** Null unless the request goes to a target. */
-    @Nullable
-    Forwarding forwarding;
+    @Nullable Forwarding forwarding;
 
     /** Runs once, however the exchange ends. */
     Runnable onFinish = () -> {};

@@ -245,8 +245,7 @@ final class TargetGroup {
     }
 
     /** Picks a target that has not been tried, by the client's token or address if the group is sticky. */
-    @Nullable
-    Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
+    @Nullable Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
         Predicate<Upstream> untried = each -> !tried.contains(each);
         Predicate<Upstream> preferred =
                 each -> !each.unreachable && !tried.contains(each) && (endpoint == null || !endpoint.isEjected(each));

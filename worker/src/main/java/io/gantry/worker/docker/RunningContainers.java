@@ -70,8 +70,7 @@ final class RunningContainers {
     }
 
     /** The run of exactly this container; null for one of another incarnation, or that ended. */
-    @Nullable
-    Run of(ContainerKey key, String id) {
+    @Nullable Run of(ContainerKey key, String id) {
         Run run = runs.get(key);
         return run == null || !run.id().equals(id) ? null : run;
     }

@@ -22,41 +22,41 @@ final class PosixUserMounts {
      * bindfs would hold them all as one owner.
      */
     private static final String SCRIPT = """
-        source=$1 root=$2 uid=$3 gid=$4 groups=$5 bindfs=$6 fusermount=$7
-        mount -t tmpfs -o size=8m,mode=755 gantry-efs "$root"
-        cd "$root"
-        umask 022
-        mkdir -p usr/bin dev etc source mount
-        ln -s usr/bin bin
-        for path in /lib /lib64 /usr/lib /usr/lib64; do
-            if [ -d "$path" ]; then
-                mkdir ".$path"
-                mount -o bind,ro,nosuid,nodev "$path" ".$path"
-            fi
-        done
-        mount -o bind,nosuid,nodev "$source" source
-        mknod -m 666 dev/null c 1 3
-        mknod -m 666 dev/fuse c 10 229
-        chown "+$uid" mount
-        ln -s /dev/null etc/mtab
-        echo user_allow_other >etc/fuse.conf
-        echo "efs:x:$uid:$gid::/:" >etc/passwd
-        install -m 755 /bin/sh "$bindfs" bin/
-        install -m 4755 "$fusermount" bin/mount-fuse
-        printf '#!/bin/sh\\nexec /bin/mount-fuse -o allow_other,subtype=bindfs -- /mount\\n' >bin/fusermount
-        # fusermount 3.17 calls mount to update the table of mounts.
-        echo '#!/bin/sh' >bin/mount
-        chmod 755 bin/fusermount bin/mount
-        ln -s fusermount bin/fusermount3
-        case $("$bindfs" --fuse-version) in
-            *' 2.'*) set -- --enable-lock-forwarding -o no_remote_posix_lock,big_writes ;;
-            *) set -- ;;
-        esac
-        setpriv --bounding-set=-mknod chroot --userspec="+$uid:+$gid" --groups="$groups" . \\
-            /bin/bindfs --multithreaded --create-as-mounter --xattr-none -o auto_unmount "$@" /source /mount
-        rm -r usr/bin dev etc
-        mount -o remount,bind,ro "$root"
-        """;
+            source=$1 root=$2 uid=$3 gid=$4 groups=$5 bindfs=$6 fusermount=$7
+            mount -t tmpfs -o size=8m,mode=755 gantry-efs "$root"
+            cd "$root"
+            umask 022
+            mkdir -p usr/bin dev etc source mount
+            ln -s usr/bin bin
+            for path in /lib /lib64 /usr/lib /usr/lib64; do
+                if [ -d "$path" ]; then
+                    mkdir ".$path"
+                    mount -o bind,ro,nosuid,nodev "$path" ".$path"
+                fi
+            done
+            mount -o bind,nosuid,nodev "$source" source
+            mknod -m 666 dev/null c 1 3
+            mknod -m 666 dev/fuse c 10 229
+            chown "+$uid" mount
+            ln -s /dev/null etc/mtab
+            echo user_allow_other >etc/fuse.conf
+            echo "efs:x:$uid:$gid::/:" >etc/passwd
+            install -m 755 /bin/sh "$bindfs" bin/
+            install -m 4755 "$fusermount" bin/mount-fuse
+            printf '#!/bin/sh\\nexec /bin/mount-fuse -o allow_other,subtype=bindfs -- /mount\\n' >bin/fusermount
+            # fusermount 3.17 calls mount to update the table of mounts.
+            echo '#!/bin/sh' >bin/mount
+            chmod 755 bin/fusermount bin/mount
+            ln -s fusermount bin/fusermount3
+            case $("$bindfs" --fuse-version) in
+                *' 2.'*) set -- --enable-lock-forwarding -o no_remote_posix_lock,big_writes ;;
+                *) set -- ;;
+            esac
+            setpriv --bounding-set=-mknod chroot --userspec="+$uid:+$gid" --groups="$groups" . \\
+                /bin/bindfs --multithreaded --create-as-mounter --xattr-none -o auto_unmount "$@" /source /mount
+            rm -r usr/bin dev etc
+            mount -o remount,bind,ro "$root"
+            """;
 
     private PosixUserMounts() {}
 

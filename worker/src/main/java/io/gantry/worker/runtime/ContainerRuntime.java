@@ -95,8 +95,7 @@ public interface ContainerRuntime extends AutoCloseable {
      * What a running container uses at this moment, in the form of the Docker engine's statistics, as JSON; null if it
      * does not run. Blocks, for seconds at worst.
      */
-    @Nullable
-    String statistics(ContainerKey key);
+    @Nullable String statistics(ContainerKey key);
 
     /**
      * The writable layers and scratch volumes of a task.
@@ -122,8 +121,7 @@ public interface ContainerRuntime extends AutoCloseable {
      *
      * @param directory of its fence
      */
-    @Nullable
-    Guard guard(Path directory);
+    @Nullable Guard guard(Path directory);
 
     /** How to end a container from outside, in the words of the guard. */
     String guardTarget(String runtimeId);

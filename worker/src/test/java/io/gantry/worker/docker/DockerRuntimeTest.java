@@ -65,12 +65,12 @@ public final class DockerRuntimeTest {
         assertThat(busybox).as("these tests need the package busybox-static").exists();
         Files.copy(busybox, context.resolve("busybox"));
         Files.writeString(context.resolve("Dockerfile"), """
-            FROM scratch
-            COPY busybox /bin/busybox
-            COPY busybox /bin/sh
-            ENV PATH=/bin
-            CMD ["sh"]
-            """);
+                FROM scratch
+                COPY busybox /bin/busybox
+                COPY busybox /bin/sh
+                ENV PATH=/bin
+                CMD ["sh"]
+                """);
         try (DockerClient client = DockerConnection.open();
                 BuildImageResultCallback result = new BuildImageResultCallback()) {
             client.buildImageCmd(context.toFile()).withTags(Set.of(IMAGE)).exec(result);

@@ -73,14 +73,14 @@ public final class ContainerEngineSocket implements Closeable {
         try {
             byte[] body = json.getBytes(StandardCharsets.US_ASCII);
             String head = """
-                POST %s%s HTTP/1.1
-                Host: localhost
-                Content-Type: application/json
-                Content-Length: %d
-                Connection: Upgrade
-                Upgrade: tcp
+                    POST %s%s HTTP/1.1
+                    Host: localhost
+                    Content-Type: application/json
+                    Content-Length: %d
+                    Connection: Upgrade
+                    Upgrade: tcp
 
-                """.formatted(ApiVersion.pathPrefix(engine), path, body.length)
+                    """.formatted(ApiVersion.pathPrefix(engine), path, body.length)
                     .replace("\n", "\r\n");
             socket.out.write(head.getBytes(StandardCharsets.US_ASCII));
             socket.out.write(body);

@@ -96,8 +96,7 @@ public final class DockerImages {
     /** Asks for the login once it is needed. */
     @FunctionalInterface
     interface LoginSource {
-        @Nullable
-        RegistryLogin login() throws IOException, InterruptedException;
+        @Nullable RegistryLogin login() throws IOException, InterruptedException;
     }
 
     /** Identifies a pull in progress. Access depends on the login, so different logins share no pull. */
@@ -126,14 +125,12 @@ public final class DockerImages {
     record Copy(String id, @Nullable String digest, boolean local, boolean preferred, boolean needsLogin) {}
 
     /** The copy that a task may use if the pull behaviour allows any; null if there is none. */
-    @Nullable
-    Copy copyOf(String image, ImageAccess access) {
+    @Nullable Copy copyOf(String image, ImageAccess access) {
         return behavior == PullBehavior.ALWAYS ? null : accessibleCopy(image, access);
     }
 
     /** The same whatever the pull behaviour is. */
-    @Nullable
-    Copy accessibleCopy(String image, ImageAccess access) {
+    @Nullable Copy accessibleCopy(String image, ImageAccess access) {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
         if (here == null || use == ImageAccess.Use.DENIED) {
@@ -164,8 +161,7 @@ public final class DockerImages {
      *
      * @param hasCopy whether to give up on an unreachable registry after one attempt
      */
-    @Nullable
-    String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
+    @Nullable String resolve(String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
         boolean joins = underWay.keySet().stream()
                 .anyMatch(pullKey -> pullKey.image().equals(image) && (login == null || login.equals(pullKey.login())));
@@ -177,14 +173,12 @@ public final class DockerImages {
     }
 
     /** Makes one short attempt to pull what the name means now, and returns its digest. */
-    @Nullable
-    String refresh(String image, @Nullable RegistryLogin login, ImageAccess access) throws InterruptedException {
+    @Nullable String refresh(String image, @Nullable RegistryLogin login, ImageAccess access) throws InterruptedException {
         return pullWithLogins(image, login, access, Retries.NONE);
     }
 
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
-    @Nullable
-    String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
+    @Nullable String provide(String image, LoginSource source, ImageAccess access) throws IOException, InterruptedException {
         InspectImageResponse here = inspect(image);
         ImageAccess.Use use = useOf(image, here, access);
         if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image, here, access)) {

@@ -81,8 +81,7 @@ final class PullProgress extends ResultCallback.Adapter<PullResponseItem> {
     }
 
     /** The digest that the registry gave; null if the engine did not say. */
-    @Nullable
-    String digest() {
+    @Nullable String digest() {
         return digest;
     }
 

@@ -91,8 +91,7 @@ final class ImageAccessTest {
 
     private void cache(String repository, List<String> references) {
         String copy = """
-            {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}\
-            """.formatted(ID, repository, repository + DIGEST);
+    {"Id": "%s", "RepoTags": ["%s:1", "built:1"], "RepoDigests": ["%s"]}""".formatted(ID, repository, repository + DIGEST);
         references.forEach(each -> engine.on("GET /images/" + each + "/json", FakeContainerEngine.text(200, copy)));
         engine.on(PULL, FakeContainerEngine.text(200, "{\"status\": \"Status: Downloaded newer image for app\"}"));
     }
@@ -192,8 +191,7 @@ final class ImageAccessTest {
     void theOperatorsLoginToTheInstallationIsNotTried() {
         failPulls("unauthorized");
         String logins = """
-            {"localhost:8700": {"username": "AWS", "password": "%s"}}\
-            """;
+    {"localhost:8700": {"username": "AWS", "password": "%s"}}""";
         auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, logins.formatted("eyJjYWxsZXIiOnt9fQ.c2ln"));
         assertDenied("localhost:8700/app:1", "1", "login");
         assertThat(engine.count(PULL)).isOne();
@@ -206,8 +204,7 @@ final class ImageAccessTest {
     @Test
     void aFileWithoutGrantsOpens() throws IOException {
         Path file = Files.writeString(directory.resolve("old.json"), """
-            {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}\
-            """);
+    {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}""");
         assertThat(new PulledImages(file).knows("app:1")).isTrue();
     }
 

@@ -52,10 +52,10 @@ final class ImageNameTest {
     @Test
     void theLongestKeyDecidesWhoLogsIn() {
         ContainerEngineAuth auth = ContainerEngineAuth.of(ContainerEngineAuth.Type.DOCKER, """
-            {"https://reg.example.com": {"username": "all", "password": "hush1"},
-             "reg.example.com/team": {"username": "team", "password": "hush2"},
-             "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
-            """);
+                        {"https://reg.example.com": {"username": "all", "password": "hush1"},
+                         "reg.example.com/team": {"username": "team", "password": "hush2"},
+                         "https://index.docker.io/v1/": {"username": "hub", "password": "hush3"}}
+                        """);
 
         assertThat(auth.of(ImageName.of("reg.example.com/x")))
                 .extracting("username")

@@ -17,36 +17,35 @@ import software.amazon.awssdk.services.sns.SnsClient;
 
 final class DriftTest {
     private static final String OPEN = """
-        {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::000000000000:root"},"Action":"%s","Resource":"%s"}]}\
-        """;
+            {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::000000000000:root"},"Action":"%s","Resource":"%s"}]}""";
     private static final String GROUPS = """
-        Resources:
-          Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
-          Peer: {Type: AWS::EC2::SecurityGroup, Properties: {GroupName: peer, GroupDescription: peer, VpcId: !Ref Vpc}}
-          Group:
-            Type: AWS::EC2::SecurityGroup
-            DependsOn: Peer
-            Properties:
-              GroupDescription: db
-              VpcId: !Ref Vpc
-              SecurityGroupIngress:
-                - {IpProtocol: 6, FromPort: "5432", ToPort: 5432, CidrIp: 10.0.0.7/16}
-                - {IpProtocol: -1, FromPort: 0, ToPort: 65535, SourceSecurityGroupName: peer, Description: all}
-                - {IpProtocol: ICMP, CidrIpv6: "2001:DB8::/32"}
-          Egress: {Type: AWS::EC2::SecurityGroupEgress, Properties: {GroupId: !Ref Group, IpProtocol: tcp, FromPort: 443, ToPort: 443, DestinationSecurityGroupId: !Ref Peer}}
-        """;
+Resources:
+  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+  Peer: {Type: AWS::EC2::SecurityGroup, Properties: {GroupName: peer, GroupDescription: peer, VpcId: !Ref Vpc}}
+  Group:
+    Type: AWS::EC2::SecurityGroup
+    DependsOn: Peer
+    Properties:
+      GroupDescription: db
+      VpcId: !Ref Vpc
+      SecurityGroupIngress:
+        - {IpProtocol: 6, FromPort: "5432", ToPort: 5432, CidrIp: 10.0.0.7/16}
+        - {IpProtocol: -1, FromPort: 0, ToPort: 65535, SourceSecurityGroupName: peer, Description: all}
+        - {IpProtocol: ICMP, CidrIpv6: "2001:DB8::/32"}
+  Egress: {Type: AWS::EC2::SecurityGroupEgress, Properties: {GroupId: !Ref Group, IpProtocol: tcp, FromPort: 443, ToPort: 443, DestinationSecurityGroupId: !Ref Peer}}
+""";
     private static final String ROLE = """
-        Resources:
-          Role:
-            Type: AWS::IAM::Role
-            Properties:
-              RoleName: app
-              ManagedPolicyArns: [arn:aws:iam::aws:policy/ReadOnlyAccess]
-              AssumeRolePolicyDocument: {Statement: {Effect: Allow, Principal: {Service: [ecs-tasks.amazonaws.com]}, Action: "sts:AssumeRole"}}
-              Policies: [{PolicyName: own, PolicyDocument: {Statement: [{Effect: Allow, Action: ["s3:GetObject"], Resource: "arn:aws:s3:::a+b/100%"}]}}]
-          Extra: {Type: AWS::IAM::Policy, Properties: {PolicyName: extra, Roles: [!Ref Role], PolicyDocument: {Statement: [{Effect: Allow, Action: "s3:ListBucket", Resource: "*"}]}}}
-          Managed: {Type: AWS::IAM::ManagedPolicy, Properties: {Roles: [!Ref Role], PolicyDocument: {Statement: [{Effect: Allow, Action: "sqs:SendMessage", Resource: "*"}]}}}
-        """;
+Resources:
+  Role:
+    Type: AWS::IAM::Role
+    Properties:
+      RoleName: app
+      ManagedPolicyArns: [arn:aws:iam::aws:policy/ReadOnlyAccess]
+      AssumeRolePolicyDocument: {Statement: {Effect: Allow, Principal: {Service: [ecs-tasks.amazonaws.com]}, Action: "sts:AssumeRole"}}
+      Policies: [{PolicyName: own, PolicyDocument: {Statement: [{Effect: Allow, Action: ["s3:GetObject"], Resource: "arn:aws:s3:::a+b/100%"}]}}]
+  Extra: {Type: AWS::IAM::Policy, Properties: {PolicyName: extra, Roles: [!Ref Role], PolicyDocument: {Statement: [{Effect: Allow, Action: "s3:ListBucket", Resource: "*"}]}}}
+  Managed: {Type: AWS::IAM::ManagedPolicy, Properties: {Roles: [!Ref Role], PolicyDocument: {Statement: [{Effect: Allow, Action: "sqs:SendMessage", Resource: "*"}]}}}
+""";
 
     private final TestNode node = new TestNode();
     private final Stacks stacks = new Stacks(node);
@@ -77,8 +76,8 @@ final class DriftTest {
         Map<String, String> ids = stacks.deploy("s", GROUPS).succeeded().ids();
         String group = ids.get("Group");
         stacks.deploy("other", """
-            Resources: {Rule: {Type: AWS::EC2::SecurityGroupIngress, Properties: {GroupId: %s, IpProtocol: udp, FromPort: 53, ToPort: 53, CidrIp: 10.1.0.0/16}}}
-            """.formatted(group)).succeeded();
+Resources: {Rule: {Type: AWS::EC2::SecurityGroupIngress, Properties: {GroupId: %s, IpProtocol: udp, FromPort: 53, ToPort: 53, CidrIp: 10.1.0.0/16}}}
+""".formatted(group)).succeeded();
         assertThat(findings()).isEmpty();
         assertThat(status()).isEqualTo("IN_SYNC");
 
@@ -115,8 +114,7 @@ final class DriftTest {
         iam.createPolicyVersion(
                 r -> r.policyArn(managed).policyDocument(everything).setAsDefault(true));
         iam.updateAssumeRolePolicy(r -> r.roleName("app").policyDocument("""
-            {"Statement":[{"Effect":"Allow","Principal":{"Service":"ecs-tasks.amazonaws.com","AWS":"*"},"Action":"sts:AssumeRole"}]}\
-            """));
+                {"Statement":[{"Effect":"Allow","Principal":{"Service":"ecs-tasks.amazonaws.com","AWS":"*"},"Action":"sts:AssumeRole"}]}"""));
         assertThat(findings())
                 .containsExactly(
                         "Extra MODIFIED NOT_EQUAL /PolicyDocument/Statement/N/Action",
@@ -128,11 +126,11 @@ final class DriftTest {
     @Test
     void findsAPolicyOnAResourceThatDeclaresNone() {
         Map<String, String> ids = stacks.deploy("s", """
-            Resources:
-              Bucket: {Type: AWS::S3::Bucket, Properties: {BucketName: files, Tags: [{Key: team, Value: a}]}}
-              Topic: {Type: AWS::SNS::Topic}
-              Logs: {Type: AWS::Logs::LogGroup, Properties: {Tags: [{Key: team, Value: a}]}}
-            """).succeeded().ids();
+Resources:
+  Bucket: {Type: AWS::S3::Bucket, Properties: {BucketName: files, Tags: [{Key: team, Value: a}]}}
+  Topic: {Type: AWS::SNS::Topic}
+  Logs: {Type: AWS::Logs::LogGroup, Properties: {Tags: [{Key: team, Value: a}]}}
+""").succeeded().ids();
         assertThat(findings()).isEmpty();
 
         S3Client s3 = node.client(S3Client.builder());
@@ -155,20 +153,20 @@ final class DriftTest {
     @Test
     void aFeatureThatIsSwitchedOffIsNoDrift() {
         stacks.deploy("s", """
-            Resources:
-              Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
-              A: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.0.0/24, AvailabilityZone: us-east-1a}}
-              B: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.1.0/24, AvailabilityZone: us-east-1b}}
-              Balancer: {Type: AWS::ElasticLoadBalancingV2::LoadBalancer, Properties: {Scheme: internal, Subnets: [!Ref A, !Ref B]}}
-              Listener:
-                Type: AWS::ElasticLoadBalancingV2::Listener
-                Properties:
-                  LoadBalancerArn: !Ref Balancer
-                  Port: 8000
-                  Protocol: HTTP
-                  MutualAuthentication: {Mode: "off"}
-                  DefaultActions: [{Type: fixed-response, FixedResponseConfig: {StatusCode: 404}}]
-            """).succeeded();
+Resources:
+  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+  A: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.0.0/24, AvailabilityZone: us-east-1a}}
+  B: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.0.1.0/24, AvailabilityZone: us-east-1b}}
+  Balancer: {Type: AWS::ElasticLoadBalancingV2::LoadBalancer, Properties: {Scheme: internal, Subnets: [!Ref A, !Ref B]}}
+  Listener:
+    Type: AWS::ElasticLoadBalancingV2::Listener
+    Properties:
+      LoadBalancerArn: !Ref Balancer
+      Port: 8000
+      Protocol: HTTP
+      MutualAuthentication: {Mode: "off"}
+      DefaultActions: [{Type: fixed-response, FixedResponseConfig: {StatusCode: 404}}]
+""").succeeded();
         assertThat(findings()).isEmpty();
     }
 
@@ -207,12 +205,12 @@ final class DriftTest {
     @Test
     void whatIsNotComparedIsNotInSync() {
         stacks.deploy("s", """
-            Parameters: {Note: {Type: String, NoEcho: true}}
-            Resources:
-              Secret: {Type: AWS::SecretsManager::Secret, Properties: {SecretString: value}}
-              Bus: {Type: AWS::Events::EventBus, Properties: {Name: bus}}
-              Topic: {Type: AWS::SNS::Topic, Properties: {DisplayName: !Ref Note}}
-            """, "Note=confidential").succeeded();
+Parameters: {Note: {Type: String, NoEcho: true}}
+Resources:
+  Secret: {Type: AWS::SecretsManager::Secret, Properties: {SecretString: value}}
+  Bus: {Type: AWS::Events::EventBus, Properties: {Name: bus}}
+  Topic: {Type: AWS::SNS::Topic, Properties: {DisplayName: !Ref Note}}
+""", "Note=confidential").succeeded();
         assertThat(findings()).containsExactly("Bus NOT_CHECKED", "Secret NOT_CHECKED");
         assertThat(stacks.drift("s").get("Secret").driftStatusReason()).contains("SecretString");
         assertThat(stacks.drift("s").toString()).doesNotContain("confidential");

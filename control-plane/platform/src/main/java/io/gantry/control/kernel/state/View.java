@@ -34,8 +34,7 @@ public interface View {
     }
 
     /** The account and region; null until the installation has been founded. */
-    @Nullable
-    InstallationIdentity realm();
+    @Nullable InstallationIdentity realm();
 
     /** Whether a table was written since an earlier state; takes constant time. */
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.

@@ -87,8 +87,7 @@ final class PrefetchReports {
         }
     }
 
-    @Nullable
-    Status find(WorkerId worker, String arn) {
+    @Nullable Status find(WorkerId worker, String arn) {
         Stream<Map<String, List<Status>>> fresh = others.values().stream()
                 .filter(each -> clock.nanoTime() - each.atNanos() < MAX_AGE.toNanos())
                 .map(each -> each.batch().byWorker());

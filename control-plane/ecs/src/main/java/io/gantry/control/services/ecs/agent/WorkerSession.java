@@ -121,8 +121,7 @@ public final class WorkerSession {
     }
 
     /** Why the worker is too old to get new tasks; null if it is not. */
-    @Nullable
-    String refusal() {
+    @Nullable String refusal() {
         Worker row = row();
         return row == null ? null : OutdatedWorkers.refusal(row.agent());
     }

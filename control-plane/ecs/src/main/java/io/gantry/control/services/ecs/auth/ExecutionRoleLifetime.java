@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalSource {
     private static final PolicySet LAST_LINES = Principal.fixedPolicy("the policy of stopped tasks", """
-        {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Resource": "*",
-         "Action": ["logs:CreateLogStream", "logs:PutLogEvents"]}}\
-        """);
+            {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Resource": "*",
+             "Action": ["logs:CreateLogStream", "logs:PutLogEvents"]}}""");
 
     @Override
     public @Nullable Principal findPrincipal(State root, Identity caller) {

@@ -35,22 +35,20 @@ public final class TaskPrincipals implements PrincipalSource {
     private static final int ROLE_ID_LETTERS = 17;
 
     private static final PolicySet MISSING_TASK_ROLE = Principal.fixedPolicy("the default of task roles", """
-        {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
-         "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
-         "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}\
-        """);
+            {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
+             "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
+             "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}""");
 
     private static final PolicySet MISSING_EXECUTION_ROLE =
             Principal.fixedPolicy("the default of execution roles", """
-                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*",
-                 "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
-                            "ssm:GetParameters", "secretsmanager:GetSecretValue",
-                            "s3:GetObject", "s3:GetBucketLocation",
-                            "ecr:GetAuthorizationToken", "ecr:BatchCheckLayerAvailability",
-                            "ecr:GetDownloadUrlForLayer", "ecr:BatchGetImage"]},
-                 {"Effect": "Allow", "Resource": "*", "Action": "kms:Decrypt",
-                  "Condition": {"Null": {"kms:ViaService": "false"}}}]}\
-                """);
+            {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*",
+             "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
+                        "ssm:GetParameters", "secretsmanager:GetSecretValue",
+                        "s3:GetObject", "s3:GetBucketLocation",
+                        "ecr:GetAuthorizationToken", "ecr:BatchCheckLayerAvailability",
+                        "ecr:GetDownloadUrlForLayer", "ecr:BatchGetImage"]},
+             {"Effect": "Allow", "Resource": "*", "Action": "kms:Decrypt",
+              "Condition": {"Null": {"kms:ViaService": "false"}}}]}""");
 
     private final IamPolicies policies = new IamPolicies();
     private final IamPrincipals iamPrincipals = new IamPrincipals();

@@ -106,8 +106,7 @@ final class Ranking {
     }
 
     /** Takes the best out; null if there is none left. */
-    @Nullable
-    Candidate poll() {
+    @Nullable Candidate poll() {
         Tier best = null;
         for (Tier tier : tiers.values()) {
             if (!tier.candidates.isEmpty() && (best == null || compare(tier, best) < 0)) {

@@ -43,8 +43,7 @@ final class ReleaseEdits {
     }
 
     /** The service deployment that is under way, or null. */
-    @Nullable
-    ServiceDeployment ongoing(Service service) {
+    @Nullable ServiceDeployment ongoing(Service service) {
         ServiceDeployment.Key key = service.ongoing();
         return key == null ? null : edit.serviceDeploymentRows().get(key);
     }
@@ -104,8 +103,7 @@ final class ReleaseEdits {
     }
 
     /** When the rolling deployment that is under way is complete already, null for never. */
-    @Nullable
-    EarlySuccess earlySuccess(Service service) {
+    @Nullable EarlySuccess earlySuccess(Service service) {
         ServiceDeployment row = ongoing(service);
         return row == null || row.rollingBack() ? null : EarlySuccess.of(row.configuration(), service.desiredCount());
     }
