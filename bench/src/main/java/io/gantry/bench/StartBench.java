@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
         name = "start",
         description = {
             "Measure how fast containers start on the local Docker.",
-            "Covers service creation, deployment, and replacement of killed containers. Compares with the Docker API"
-                    + " and Docker Swarm."
+            "Covers service creation, deployment, and replacement of killed containers. Compares with the Docker API and Docker Swarm."
         })
 final class StartBench implements Callable<Integer> {
     /** Made by the program, of this machine's own busybox. */

@@ -18,9 +18,9 @@ final class VmDatabase implements AutoCloseable {
     VmDatabase(VmInstallation installation) throws Exception {
         this.installation = installation;
         installation.provideEngines(List.of("postgres:17"));
-        rds("create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro"
-                + " --allocated-storage=2 --storage-encrypted --no-publicly-accessible --backup-retention-period=0"
-                + " --master-username=app --master-user-password=password");
+        rds(
+                "create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro --allocated-storage=2"
+                        + " --storage-encrypted --no-publicly-accessible --backup-retention-period=0 --master-username=app --master-user-password=password");
     }
 
     /** Waits until the instance is available, and returns its machine. */

@@ -9,11 +9,7 @@ import picocli.CommandLine.ParseResult;
 final class FlagHandling {
     /** Shared flags that mean nothing to these commands. Scripts may pass them. */
     static final Pattern WITHOUT_EFFECT = Pattern.compile(
-            "gantry ((audit|console|waivers|dns-records|transfer-leadership|backup create|snapshot save|backup"
-                    + " (export|discard)-unknown|unknown-volumes|recover-queues|(keys|members|tls|token) \\S+|workers"
-                    + " (keys|revoke)|faults (list|remove)) --cluster|bench (failover|metrics) --runs|bench"
-                    + " (placement|footprint|failover|start|deploy|logs|metrics|registry|snapshot|stack|autoscale|function)"
-                    + " --seconds)");
+            "gantry ((audit|console|waivers|dns-records|transfer-leadership|backup create|snapshot save|backup (export|discard)-unknown|unknown-volumes|recover-queues|(keys|members|tls|token) \\S+|workers (keys|revoke)|faults (list|remove)) --cluster|bench (failover|metrics) --runs|bench (placement|footprint|failover|start|deploy|logs|metrics|registry|snapshot|stack|autoscale|function) --seconds)");
 
     private FlagHandling() {}
 

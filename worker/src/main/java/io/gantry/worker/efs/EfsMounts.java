@@ -102,8 +102,7 @@ public final class EfsMounts {
             if (reason(failure).matches(".*(Permission denied|Operation not permitted)") && shared.isNfs()) {
                 throw new IOException(
                         reason(failure)
-                                + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as"
-                                + " root",
+                                + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as root",
                         failure);
             }
             throw failure;

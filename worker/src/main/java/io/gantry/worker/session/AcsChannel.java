@@ -226,8 +226,7 @@ final class AcsChannel implements Link.Handler {
         if (!outdatedNodeReported) {
             outdatedNodeReported = true;
             log.error(
-                    "the node's release is 0.3.0 or earlier, which is too old for this worker: its tasks keep running,"
-                            + " but its networks get no changes; stop all nodes, upgrade them and start them again");
+                    "the node's release is 0.3.0 or earlier, which is too old for this worker: its tasks keep running, but its networks get no changes; stop all nodes, upgrade them and start them again");
         }
     }
 

@@ -68,8 +68,8 @@ public final class ControlPlaneSession {
         if (stopped) {
             return;
         }
-        log.error("this worker was revoked: it stops its tasks and does not connect again; to use the machine again,"
-                + " stop the worker, empty its data directory and give it a new key");
+        log.error(
+                "this worker was revoked: it stops its tasks and does not connect again; to use the machine again, stop the worker, empty its data directory and give it a new key");
         stop();
         parts.tasks()
                 .assign(parts.tasks().wantedRunning().stream()

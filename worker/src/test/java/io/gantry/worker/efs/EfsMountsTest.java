@@ -117,8 +117,7 @@ final class EfsMountsTest {
                 .hasMessageContaining("'link' is a symbolic link");
         assertThatThrownBy(() -> mount(task("t", null, "absent")))
                 .hasMessageStartingWith(
-                        "ResourceInitializationError: cannot mount EFS volume data: the directory 'absent' does not"
-                                + " exist");
+                        "ResourceInitializationError: cannot mount EFS volume data: the directory 'absent' does not exist");
         assertThat(other.resolve("new")).doesNotExist();
     }
 
@@ -220,11 +219,11 @@ final class EfsMountsTest {
         assertThat(succeeds(0, source, "touch root")).isTrue();
         assertThat(succeeds(0, source, "touch private/file")).isFalse();
         assertThat(succeeds(0, source, "chown 0 user")).isFalse();
-        assertThat(succeeds(
-                        33,
-                        source,
-                        "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1"
-                                + " & until [ -e held ]; do sleep 0.1; done"))
+        assertThat(
+                        succeeds(
+                                33,
+                                source,
+                                "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1 & until [ -e held ]; do sleep 0.1; done"))
                 .isTrue();
         assertThat(succeeds(0, app, "trap 'touch done' EXIT; flock -n user true"))
                 .isFalse();

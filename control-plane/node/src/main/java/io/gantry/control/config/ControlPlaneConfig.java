@@ -128,8 +128,7 @@ public record ControlPlaneConfig(
             }
             settings.refuseRemoved(
                     "WORKER_ON_RETURN",
-                    "In place of stop-returned, set \"fencing: all\". In place of keep-returned, tag each service that"
-                            + " must not be fenced with gantry:fencing=off");
+                    "In place of stop-returned, set \"fencing: all\". In place of keep-returned, tag each service that must not be fenced with gantry:fencing=off");
             Fencing fencing = settings.choice("FENCING", Fencing.class, DEFAULT.fencing);
             return new Losses(disconnected, lost == null ? DEFAULT.lostAfterMillis : lost, fencing);
         }

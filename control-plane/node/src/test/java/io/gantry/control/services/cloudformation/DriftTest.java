@@ -119,8 +119,7 @@ Resources: {Rule: {Type: AWS::EC2::SecurityGroupIngress, Properties: {GroupId: %
                 .containsExactly(
                         "Extra MODIFIED NOT_EQUAL /PolicyDocument/Statement/N/Action",
                         "Managed MODIFIED NOT_EQUAL /PolicyDocument/Statement/N/Action",
-                        "Role MODIFIED ADD /AssumeRolePolicyDocument/Statement/N/Principal/AWS ADD"
-                                + " /ManagedPolicyArns/N ADD /Policies/new");
+                        "Role MODIFIED ADD /AssumeRolePolicyDocument/Statement/N/Principal/AWS ADD /ManagedPolicyArns/N ADD /Policies/new");
     }
 
     @Test
@@ -145,8 +144,7 @@ Resources:
                         .attributeValue(OPEN.formatted("sns:Publish", ids.get("Topic"))));
         assertThat(findings())
                 .containsExactly(
-                        "Bucket MODIFIED ADD /Policy NOT_EQUAL /PublicAccessBlockConfiguration/BlockPublicPolicy"
-                                + " REMOVE /Tags/team",
+                        "Bucket MODIFIED ADD /Policy NOT_EQUAL /PublicAccessBlockConfiguration/BlockPublicPolicy REMOVE /Tags/team",
                         "Topic MODIFIED ADD /Policy");
     }
 

@@ -31,8 +31,7 @@ public record SharedDirectoryEncryption(List<Map<String, String>> workers) {
     public @Nullable String violationAtRest() {
         return !isMissing() && workers.stream().anyMatch(each -> each.containsKey(FileSystemKey.ENCRYPTED))
                 ? null
-                : "The file system cannot be encrypted, because the workers' shared directory is not declared as"
-                        + " encrypted. "
+                : "The file system cannot be encrypted, because the workers' shared directory is not declared as encrypted. "
                         + EncryptionWaiver.FILE_SYSTEMS.remedy();
     }
 

@@ -99,12 +99,7 @@ public final class BalancerNodes {
         return state.code(LoadBalancerStateEnum.PROVISIONING)
                 .reason(
                         nodes.isEmpty()
-                                ? "The load balancer needs a free address in one of its subnets, and a connected"
-                                        + " worker that has awsvpc turned on and the load balancer's address in its"
-                                        + " balancer-range. For an internet-facing one, balancer-addresses will do, on a"
-                                        + " worker that admits its account. A range outside the loopback needs a worker"
-                                        + " that runs as root, and gantry status names the workers that lack WireGuard"
-                                        + " or a tool for security groups"
+                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. For an internet-facing one, balancer-addresses will do, on a worker that admits its account. A range outside the loopback needs a worker that runs as root, and gantry status names the workers that lack WireGuard or a tool for security groups"
                                 : "The data plane is starting")
                 .build();
     }

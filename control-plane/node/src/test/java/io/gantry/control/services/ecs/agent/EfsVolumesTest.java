@@ -172,12 +172,13 @@ final class EfsVolumesTest implements Outbound {
         Consumer<EFSVolumeConfiguration.Builder> asRole = e -> e.authorizationConfig(a -> a.iam("ENABLED"));
         assertThat(mount(asRole).readOnly()).isFalse();
 
-        efs.putFileSystemPolicy(r -> r.fileSystemId(id)
-                .policy(policy(
-                        "Allow",
-                        "elasticfilesystem:ClientMount",
-                        "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\":"
-                                + " {\"aws:SecureTransport\": \"true\"}}")));
+        efs.putFileSystemPolicy(
+                r -> r.fileSystemId(id)
+                        .policy(
+                                policy(
+                                        "Allow",
+                                        "elasticfilesystem:ClientMount",
+                                        "\"Principal\": {\"AWS\": \"*\"}, \"Condition\": {\"Bool\": {\"aws:SecureTransport\": \"true\"}}")));
         assertThat(mount(_ -> {}).readOnly()).isTrue();
         assertThat(mount(asRole).readOnly()).isTrue();
         assertThat(failure(e -> e.transitEncryption("DISABLED")))

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Changes to container instances. */
 final class WorkerEdits {
     private static final String NOT_REGISTERED =
-            "The container instance is not registered with the cluster. Remove the agent's state to register it as a"
-                    + " new one.";
+            "The container instance is not registered with the cluster. Remove the agent's state to register it as a new one.";
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
 
     /** A lost worker that returns stops its service tasks only if its row says to. */
@@ -207,8 +206,7 @@ final class WorkerEdits {
                                 state -> !Volumes.unsavedOn(state, worker.id()).isEmpty())) {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER,
-                    "The instance has pending snapshots, or EBS volumes whose data is in no snapshot. Drain it and"
-                            + " wait for the snapshots, delete the volumes, or use force.");
+                    "The instance has pending snapshots, or EBS volumes whose data is in no snapshot. Drain it and wait for the snapshots, delete the volumes, or use force.");
         }
         giveUpTasks(worker.id());
         edit.managed().clearInstanceStates(worker);
