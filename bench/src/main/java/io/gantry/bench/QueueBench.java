@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
         description = {"Measure an SQS queue.", "Compares with pgbench on the queue's own PostgreSQL."})
 final class QueueBench implements Callable<Integer> {
     private static final int CLIENTS = 8;
+    private static final int MANY_CLIENTS = 64;
     private static final int IDLE_POLLS = 1_000;
     private static final int WAKE_UPS = 101;
     private static final int FILL_BATCH = 1_000;
@@ -142,6 +143,11 @@ final class QueueBench implements Callable<Integer> {
                             batch,
                             "-T" + options.time().toSeconds()));
         }
+        compare(
+                report,
+                "1 a call, %d clients, beside %d".formatted(MANY_CLIENTS, CLIENTS),
+                () -> rate(gantry, MANY_CLIENTS, 1, options.time()),
+                () -> rate(gantry, 1, options.time()));
         report.add(
                 "heap for %d idle long polls".formatted(IDLE_POLLS),
                 "MiB",
@@ -191,6 +197,10 @@ final class QueueBench implements Callable<Integer> {
     }
 
     private static double rate(LocalInstallation installation, int batch, Duration time) throws Exception {
+        return rate(installation, CLIENTS, batch, time);
+    }
+
+    private static double rate(LocalInstallation installation, int clients, int batch, Duration time) throws Exception {
         long begun = System.nanoTime();
         Callable<Integer> work = () -> {
             int done = 0;
@@ -203,7 +213,7 @@ final class QueueBench implements Callable<Integer> {
         };
         double messages = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var each : threads.invokeAll(Collections.nCopies(CLIENTS, work))) {
+            for (var each : threads.invokeAll(Collections.nCopies(clients, work))) {
                 messages += each.get();
             }
         }

@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.sqs.model.Message;
 
 /** Runs statements on the message store of an account and region: the operator's server, or the primary of Gantry's. */
 public final class Database {
@@ -45,6 +46,7 @@ public final class Database {
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration MAX_POOL_WAIT = Duration.ofSeconds(2);
     private static final Duration MAX_SESSION_TIME_AGE = Duration.ofSeconds(2);
+    private static final Duration MAX_MERGE_WAIT = Duration.ofMillis(100);
     private static final String DEADLOCK = "40P01";
 
     /** The states of a lost connection, a lack of resources, a shutdown and a server that has become a standby. */
@@ -68,6 +70,14 @@ public final class Database {
     record ArrayOf(String type, List<?> elements) {}
 
     private record TaskPool(TaskId task, ConnectionPool pool) {}
+
+    final MergedCalls<StoredQueue.Outgoing, StoredQueue.Stored> sends = new MergedCalls<>(MAX_MERGE_WAIT);
+
+    /** An entry is the place for one message. */
+    final MergedCalls<Integer, Message> receives = new MergedCalls<>(MAX_MERGE_WAIT);
+
+    /** A result says whether the receipt was rejected. */
+    final MergedCalls<Receipt, Boolean> deletes = new MergedCalls<>(MAX_MERGE_WAIT);
 
     private final NodeContext node;
     private final TaskCommands tasks;

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
@@ -39,8 +40,12 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
     private static final String SEND = "SELECT * FROM send(?, ?, ?, ?, ?, ?, ?)";
     private static final String IMPORT = "SELECT import_messages(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
     private static final String RECEIVE = """
-    SELECT seq, id, receives, earlier_receives, sent_at, first_received_at, source, attributes, body
-    FROM receive(?, ?, ?, ?, ?, ?::uuid, ?, ?, ?::text) ORDER BY seq""";
+        SELECT seq, id, receives, earlier_receives, sent_at, first_received_at, source, attributes, body
+        FROM receive(?, ?, ?, ?, ?, ?::uuid, ?, ?, ?::text) ORDER BY seq\
+        """;
+
+    /** The size of a message that weighs as much as two small ones in a merged send. */
+    private static final int BYTES_PER_WEIGHT = 100 << 10;
 
     /** The system attributes that have columns. */
     private static final Set<String> COLUMNS = Set.of(Messages.SENT, Messages.RECEIVES, Messages.SOURCE);
@@ -60,6 +65,11 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
      * @param position orders the messages of a FIFO group
      */
     public record Imported(Message message, int receives, String receiptId, long position) {}
+
+    record Outgoing(Message message, int delaySeconds) {}
+
+    /** A message that was sent, or its original. */
+    record Stored(UUID id, long seq) {}
 
     static UUID key(String engineName) {
         return UUID.nameUUIDFromBytes(engineName.getBytes(UTF_8));
@@ -114,33 +124,43 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
 
     /** Takes valid messages. A repeated statement would store those of a standard queue twice. */
     public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
-        List<Message> messages = entries.stream()
-                .map(each -> Message.builder()
-                        .messageId(UUID.randomUUID().toString())
-                        .body(each.messageBody())
-                        .messageAttributes(each.messageAttributes())
-                        .attributesWithStrings(Messages.systemAttributes(row.model(), each, region.account()))
-                        .build())
+        List<Outgoing> outgoing = entries.stream()
+                .map(each -> new Outgoing(
+                        Message.builder()
+                                .messageId(UUID.randomUUID().toString())
+                                .body(each.messageBody())
+                                .messageAttributes(each.messageAttributes())
+                                .attributesWithStrings(Messages.systemAttributes(row.model(), each, region.account()))
+                                .build(),
+                        Messages.delaySeconds(row.model(), each)))
                 .toList();
-        List<Integer> delays = entries.stream()
-                .map(each -> Messages.delaySeconds(row.model(), each))
-                .toList();
+        int weight = entries.stream()
+                .mapToInt(each -> 1 + Messages.size(each) / BYTES_PER_WEIGHT)
+                .sum();
+        List<Stored> stored = database.sends.call(List.of(region, row.model()), outgoing, weight, this::store);
         return SendMessageBatchResponse.builder()
-                .successful(database.query(
-                        region,
-                        isFifo() ? Retry.ALWAYS : Retry.UNLESS_SENT,
-                        SEND,
-                        stored -> result(entries.get(stored.getRow() - 1), stored),
-                        arguments(messages, delays)))
+                .successful(IntStream.range(0, entries.size())
+                        .mapToObj(i -> result(entries.get(i), stored.get(i)))
+                        .toList())
                 .build();
     }
 
-    private SendMessageBatchResultEntry result(SendMessageBatchRequestEntry entry, ResultSet stored)
-            throws SQLException {
+    private List<Stored> store(List<Outgoing> all) {
+        return database.query(
+                region,
+                isFifo() ? Retry.ALWAYS : Retry.UNLESS_SENT,
+                SEND,
+                stored -> new Stored(stored.getObject(1, UUID.class), stored.getLong(2)),
+                arguments(
+                        all.stream().map(Outgoing::message).toList(),
+                        all.stream().map(Outgoing::delaySeconds).toList()));
+    }
+
+    private SendMessageBatchResultEntry result(SendMessageBatchRequestEntry entry, Stored stored) {
         return SendMessageBatchResultEntry.builder()
                 .id(entry.id())
-                .messageId(stored.getObject(1, UUID.class).toString())
-                .sequenceNumber(isFifo() ? sequenceNumber(stored.getLong(2)) : null)
+                .messageId(stored.id().toString())
+                .sequenceNumber(isFifo() ? sequenceNumber(stored.seq()) : null)
                 .md5OfMessageBody(Messages.md5(entry.messageBody().getBytes(UTF_8)))
                 .md5OfMessageAttributes(Messages.md5(entry.messageAttributes()))
                 .build();
@@ -184,8 +204,18 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                 new ArrayOf("uuid", ids));
     }
 
-    /** The messages have all their attributes. */
+    /** The messages have all their attributes. A merged receive would split a FIFO group among its callers. */
     public List<Message> receive(int max, int visibilitySeconds, @Nullable String attemptId) {
+        return isFifo()
+                ? take(max, visibilitySeconds, attemptId)
+                : database.receives.call(
+                        List.of(region, row.model(), visibilitySeconds),
+                        IntStream.range(0, max).boxed().toList(),
+                        max,
+                        places -> take(places.size(), visibilitySeconds, null));
+    }
+
+    private List<Message> take(int max, int visibilitySeconds, @Nullable String attemptId) {
         State state = database.state(region);
         QueueRow queue = row.model();
         MessageStore.Migration migration = SqsState.migration(state);
@@ -203,7 +233,7 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
                 deadLetters == null ? null : key(deadLetters.model().engineName()),
                 SqsState.arn(region, row.id()),
                 visibilitySeconds,
-                isFifo() ? attemptId : null);
+                attemptId);
     }
 
     private Message message(ResultSet stored) throws SQLException {
@@ -236,40 +266,54 @@ public record StoredQueue(Database database, AccountRegion region, Resource<Queu
 
     /** Returns the entries that failed. */
     public List<BatchResultErrorEntry> delete(List<DeleteMessageBatchRequestEntry> entries) {
-        var sorted = inLockOrder(entries, DeleteMessageBatchRequestEntry::receiptHandle);
-        return rejected(
-                        "SELECT * FROM delete_received(?, ?, ?, ?, ?)",
-                        isFifo(),
-                        sorted,
-                        DeleteMessageBatchRequestEntry::receiptHandle)
-                .stream()
-                .map(each -> Messages.failure(each.id(), "InvalidParameterValue", "The receipt handle has expired."))
+        List<Receipt> receipts =
+                entries.stream().map(each -> receipt(each.receiptHandle())).toList();
+        List<Boolean> rejected =
+                database.deletes.call(List.of(region, row.model()), receipts, receipts.size(), this::deleteAll);
+        return IntStream.range(0, entries.size())
+                .filter(rejected::get)
+                .mapToObj(i -> Messages.failure(
+                        entries.get(i).id(), "InvalidParameterValue", "The receipt handle has expired."))
                 .toList();
+    }
+
+    private List<Boolean> deleteAll(List<Receipt> receipts) {
+        List<Receipt> rejected = rejected(
+                "SELECT * FROM delete_received(?, ?, ?, ?, ?)",
+                isFifo(),
+                inLockOrder(receipts, each -> each),
+                each -> each);
+        return receipts.stream().map(rejected::contains).toList();
     }
 
     /** Returns the entries that failed. */
     public List<BatchResultErrorEntry> changeVisibility(List<ChangeMessageVisibilityBatchRequestEntry> entries) {
-        var sorted = inLockOrder(entries, ChangeMessageVisibilityBatchRequestEntry::receiptHandle);
+        Function<ChangeMessageVisibilityBatchRequestEntry, Receipt> receipt = each -> receipt(each.receiptHandle());
+        var sorted = inLockOrder(entries, receipt);
         return rejected(
                         "SELECT * FROM change_visibility(?, ?, ?, ?, ?)",
                         array("int4", sorted, ChangeMessageVisibilityBatchRequestEntry::visibilityTimeout),
                         sorted,
-                        ChangeMessageVisibilityBatchRequestEntry::receiptHandle)
+                        receipt)
                 .stream()
                 .map(each -> Messages.failure(
                         each.id(), "ReceiptHandleIsInvalid", "The message was deleted, or received again."))
                 .toList();
     }
 
-    /** A handle begins with the sequence number. */
-    private static <E> List<E> inLockOrder(List<E> entries, Function<E, String> handle) {
-        return entries.stream().sorted(Comparator.comparing(handle)).toList();
+    private static Receipt receipt(String handle) {
+        return Check.present(Receipt.parse(handle), "receipt");
     }
 
-    private <E> List<E> rejected(String sql, Object argument, List<E> entries, Function<E, String> handle) {
-        List<Receipt> receipts = entries.stream()
-                .map(each -> Check.present(Receipt.parse(handle.apply(each)), "receipt"))
+    /** A handle begins with the sequence number. */
+    private static <E> List<E> inLockOrder(List<E> entries, Function<E, Receipt> receipt) {
+        return entries.stream()
+                .sorted(Comparator.comparing(receipt.andThen(Receipt::handle)))
                 .toList();
+    }
+
+    private <E> List<E> rejected(String sql, Object argument, List<E> entries, Function<E, Receipt> receipt) {
+        List<Receipt> receipts = entries.stream().map(receipt).toList();
         return database.query(
                 region,
                 Retry.ALWAYS,
