@@ -167,8 +167,9 @@ final class FargateScale {
 
     /** Until the last network message of the new sessions. */
     private double reconnectSeconds() throws Exception {
+        var offer = workers.offer();
         long began = System.nanoTime();
-        workers.reconnect();
+        workers.reconnect(offer);
         Poll.until(
                 "all workers' networks",
                 Duration.ofMinutes(10),

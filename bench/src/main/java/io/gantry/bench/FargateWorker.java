@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FargateWorker {
     private static final String NETWORK = "{\"type\":\"GantryNetwork";
-    private static final String WHOLE_NETWORK = NETWORK + "Message\"";
+
     private static final String PROBE = '"' + FargateServices.FIRST_SERVICE_PREFIX;
 
     /** A registration key, and the null with which a patch removes it. */
@@ -44,6 +44,7 @@ final class FargateWorker {
     private final WebSocket socket;
     private final String nodeSuffix;
     private final Consumer<AcsTask> tasks;
+    private final Consumer<String> networkFrames;
     private final AtomicLong networkBytes = new AtomicLong();
     private final Map<String, Long> learnedNanos = new ConcurrentHashMap<>();
     private final Set<String> balancerNodes = new HashSet<>();
@@ -54,7 +55,8 @@ final class FargateWorker {
     private volatile long lastNetworkNanos;
 
     /** Call it on the socket's thread. */
-    FargateWorker(Vertx vertx, WebSocket socket, String id, Consumer<AcsTask> tasks) {
+    FargateWorker(Vertx vertx, WebSocket socket, String id, Consumer<AcsTask> tasks, Consumer<String> networkFrames) {
+        this.networkFrames = networkFrames;
         this.vertx = vertx;
         this.socket = socket;
         this.nodeSuffix = '-' + id;
@@ -97,6 +99,7 @@ final class FargateWorker {
     private void receiveNetwork(String frame) {
         Long now = System.nanoTime();
         lastNetworkNanos = now;
+        networkFrames.accept(frame);
         networkBytes.addAndGet(frame.length());
         for (int at = frame.indexOf(PROBE); at >= 0; at = frame.indexOf(PROBE, at + 1)) {
             String quoted = frame.substring(at + 1, frame.indexOf('"', at + 1));
@@ -111,9 +114,7 @@ final class FargateWorker {
     }
 
     private void updateTargets(String frame) {
-        if (frame.startsWith(WHOLE_NETWORK)) {
-            targets = KeyedList.empty();
-        }
+
         TARGET.matcher(frame).results().forEach(match -> {
             if (match.group(2) == null) {
                 targets = targets.with(match.group(1), new TargetReport(match.group(1), true, null, null));

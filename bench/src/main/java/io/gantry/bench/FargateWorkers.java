@@ -1,7 +1,12 @@
 package io.gantry.bench;
 
+import io.gantry.common.acs.AcsCodec;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
+import io.gantry.common.acs.AcsMessage.GantryNetworkPatchMessage;
+import io.gantry.common.acs.AcsMessage.GantryNetworkResumeRequest;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.NetworkPatchReceiver;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
@@ -20,11 +25,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +49,9 @@ final class FargateWorkers implements AutoCloseable {
     private final ExecutorService reporters = Executors.newVirtualThreadPerTaskExecutor();
     private final BlockingQueue<AcsTask> unreported = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> started = new LinkedBlockingQueue<>();
+    /** The network messages of the last worker. */
+    private final Queue<String> sample = new ConcurrentLinkedQueue<>();
+
     private List<FargateWorker> sessions = List.of();
     private volatile @Nullable IOException failure;
 
@@ -61,7 +72,7 @@ final class FargateWorkers implements AutoCloseable {
         for (int i = 0; i < REPORTERS_PER_NODE; i++) {
             nodes.forEach(node -> reporters.execute(() -> report(node)));
         }
-        reconnect();
+        reconnect(new GantryNetworkResumeRequest(List.of()));
     }
 
     private static ApiRequest registration(int worker, int tasks) {
@@ -94,16 +105,27 @@ final class FargateWorkers implements AutoCloseable {
                 "RegisterContainerInstance", JsonObject.of("totalResources", resources, "attributes", attributes));
     }
 
+    /** What a worker offers when it reconnects; only for the first session. All workers have the same long lists. */
+    GantryNetworkResumeRequest offer() {
+        var last = new AtomicReference<GantryNetworkMessage>();
+        var receiver = new NetworkPatchReceiver(last::set, _ -> {});
+        sample.forEach(
+                frame -> receiver.received((GantryNetworkPatchMessage) Objects.requireNonNull(AcsCodec.decode(frame))));
+        return receiver.resume(Objects.requireNonNull(last.get()));
+    }
+
     /** Closes all sockets, and opens new ones at the same time. */
-    void reconnect() {
+    void reconnect(GantryNetworkResumeRequest offer) {
+        String first = AcsCodec.encode(offer);
         Future.join(sessions.stream().map(each -> each.socket().close()).toList())
                 .await();
-        List<Future<FargateWorker>> opened =
-                IntStream.range(0, ids.size()).mapToObj(this::connect).toList();
+        List<Future<FargateWorker>> opened = IntStream.range(0, ids.size())
+                .mapToObj(worker -> connect(worker, first))
+                .toList();
         sessions = opened.stream().map(each -> each.await()).toList();
     }
 
-    private Future<FargateWorker> connect(int worker) {
+    private Future<FargateWorker> connect(int worker, String first) {
         int port = nodes.get(worker % nodes.size()).port();
         String id = ids.get(worker);
         String path = "/acs/ws?agentVersion=1.0&containerInstanceArn=" + id;
@@ -113,7 +135,9 @@ final class FargateWorkers implements AutoCloseable {
                 .forEach(options::addHeader);
         // On the event loop, so that no message arrives before its handler is set.
         return Future.future(opened -> vertx.runOnContext(_ -> sockets.connect(options)
-                .map(socket -> new FargateWorker(vertx, socket, id, unreported::add))
+                .onSuccess(socket -> socket.writeTextMessage(first))
+                .map(socket -> new FargateWorker(
+                        vertx, socket, id, unreported::add, worker == ids.size() - 1 ? sample::add : _ -> {}))
                 .onComplete(opened)));
     }
 

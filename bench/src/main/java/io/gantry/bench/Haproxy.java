@@ -1,5 +1,6 @@
 package io.gantry.bench;
 
+import io.gantry.worker.balancer.BalancerServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,10 +46,12 @@ final class Haproxy {
         start(scratch, "targets", config);
     }
 
-    /** Starts a proxy that adds the headers that a load balancer adds. */
+    /** Starts a proxy that adds the headers that a load balancer adds, with as many threads. */
     static ProxyUnderTest proxy(Scratch scratch, Path keyAndChain, int targetPort, int clients) throws IOException {
         int port = Scratch.freePorts(2);
-        var config = new StringBuilder("global\n  no strict-limits\n  maxconn " + (clients + 1000) + '\n' + DEFAULTS)
+        int threads = Math.min(Runtime.getRuntime().availableProcessors(), BalancerServer.MAX_EVENT_LOOPS);
+        var config = new StringBuilder("global\n  nbthread " + threads + "\n  no strict-limits\n  maxconn "
+                        + (clients + 1000) + '\n' + DEFAULTS)
                 .append("""
                 frontend proxy
                   bind %1$s:%2$d

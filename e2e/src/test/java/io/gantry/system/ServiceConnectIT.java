@@ -33,6 +33,9 @@ import tools.jackson.databind.node.ObjectNode;
 final class ServiceConnectIT {
     private static final String REGION = "eu-south-1";
 
+    /** Longer than the test waits for a deployment, whose drains therefore have to end early. */
+    private static final int LONG_DRAIN_SECONDS = 290;
+
     /** Writes a line for each of at most ten requests a second. */
     private static final String LOAD =
             "while true; do $b wget -qO- http://back/ || echo failed; $b sleep 0.1; done >>/site/answers 2>&1 &";
@@ -63,7 +66,8 @@ final class ServiceConnectIT {
                     register("back", "one", ""),
                     2,
                     servers,
-                    s -> s.clientAliases(a -> a.dnsName("back").port(80)).timeout(t -> t.perRequestTimeoutSeconds(3)));
+                    s -> s.clientAliases(a -> a.dnsName("back").port(80))
+                            .timeout(t -> t.perRequestTimeoutSeconds(LONG_DRAIN_SECONDS)));
             awaitDeployed("back");
             create("front", register("front", "self", LOAD), 1, clients, null);
             awaitDeployed("front");
@@ -184,7 +188,7 @@ final class ServiceConnectIT {
                 .portName("http")
                 .discoveryName(name)
                 .clientAliases(a -> a.dnsName(name).port(80))
-                .timeout(t -> t.perRequestTimeoutSeconds(10))
+                .timeout(t -> t.perRequestTimeoutSeconds(LONG_DRAIN_SECONDS))
                 .build();
         ecs.createService(CreateServiceRequest.builder()
                 .cluster(cluster)

@@ -3,6 +3,7 @@ package io.gantry.worker;
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
 import io.gantry.common.acs.AcsMessage.GantryFaultStatusMessage;
 import io.gantry.common.acs.AcsMessage.GantryFileSystemListMessage;
+import io.gantry.common.acs.AcsMessage.GantryIdleTaskMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
@@ -130,6 +131,11 @@ public final class WorkerLogic {
     /** Reports the status of faults. May be called from any thread. */
     public void report(GantryFaultStatusMessage status) {
         loop.run(() -> session.report(status));
+    }
+
+    /** May be called from any thread. */
+    public void report(GantryIdleTaskMessage idle) {
+        loop.run(() -> session.report(idle));
     }
 
     /** Reports the directories of file systems. May be called from any thread. */

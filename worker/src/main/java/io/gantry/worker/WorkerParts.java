@@ -352,6 +352,7 @@ final class WorkerParts implements AutoCloseable {
                     networks,
                     tasks::report,
                     tasks::report,
+                    tasks::report,
                     tasks::isConnected,
                     new SpoolShipper(new LogsClient(logsTransport, nodes.endpoints()), accessKey(config)));
         }

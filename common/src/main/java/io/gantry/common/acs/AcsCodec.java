@@ -31,6 +31,8 @@ public final class AcsCodec {
             AcsMessage.GantryNetworkMessage.class,
             AcsMessage.GantryNetworkPatchMessage.class,
             AcsMessage.GantryNetworkResetRequest.class,
+            AcsMessage.GantryNetworkResumeRequest.class,
+            AcsMessage.GantryIdleTaskMessage.class,
             AcsMessage.GantryBalancerMessage.class,
             AcsMessage.GantryBalancerPatchMessage.class,
             AcsMessage.GantryFileSystemDeletionMessage.class,

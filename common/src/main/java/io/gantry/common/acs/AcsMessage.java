@@ -8,6 +8,7 @@ import io.gantry.common.fault.FaultStatus;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.HostPortAccess;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.patch.Buckets;
 import io.gantry.common.patch.KeyedList;
 import io.gantry.common.patch.MergePatch;
 import io.gantry.common.traffic.BalancerNode;
@@ -492,6 +493,19 @@ public sealed interface AcsMessage {
      * @param number that of the {@link GantryNetworkPatchMessage} which did not fit
      */
     record GantryNetworkResetRequest(long number) implements AcsMessage {}
+
+    /**
+     * Gantry's extension, agent to server, before the {@link GantryInventoryMessage}: the digests of the
+     * {@link Buckets} of the networks that it has from an earlier session.
+     */
+    record GantryNetworkResumeRequest(List<Long> buckets) implements AcsMessage {}
+
+    /** Gantry's extension, agent to server: a task that Service Connect drains has no connection left. Repeated. */
+    record GantryIdleTaskMessage(String taskId) implements AcsMessage {
+        public GantryIdleTaskMessage {
+            requireNonNull(taskId, "taskId");
+        }
+    }
 
     /**
      * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent in each session and after

@@ -3,6 +3,8 @@ package io.gantry.common.acs;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkPatchMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkResetRequest;
+import io.gantry.common.acs.AcsMessage.GantryNetworkResumeRequest;
+import io.gantry.common.patch.Buckets;
 import io.gantry.common.patch.Digest;
 import io.gantry.common.patch.MergePatch;
 import java.util.function.Consumer;
@@ -34,9 +36,18 @@ public final class NetworkPatchReceiver {
     /** Whether the rest of a whole state that cannot be read is still arriving. */
     private boolean skipping;
 
+    /** What the session's first state may refer to. */
+    private Buckets held = Buckets.NONE;
+
     public NetworkPatchReceiver(Consumer<GantryNetworkMessage> states, Consumer<GantryNetworkResetRequest> requests) {
         this.states = states;
         this.requests = requests;
+    }
+
+    /** Returns the offer to reuse the networks of an earlier session, for the start of this one. */
+    public GantryNetworkResumeRequest resume(GantryNetworkMessage earlier) {
+        held = Buckets.of(earlier);
+        return new GantryNetworkResumeRequest(held.digests());
     }
 
     public void received(GantryNetworkPatchMessage message) {
@@ -71,6 +82,7 @@ public final class NetworkPatchReceiver {
         partial = next;
         if (expected != null) {
             complete = next;
+            held = Buckets.NONE;
             digest = expected;
             states.accept(next.withSequence(message.sequence()));
         }
@@ -78,7 +90,7 @@ public final class NetworkPatchReceiver {
 
     private @Nullable GantryNetworkMessage apply(String piece) {
         try {
-            return MergePatch.apply(partial, piece, GantryNetworkMessage.class);
+            return MergePatch.apply(partial, piece, GantryNetworkMessage.class, held);
         } catch (IllegalArgumentException malformed) {
             return null;
         }

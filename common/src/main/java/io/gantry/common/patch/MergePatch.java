@@ -30,14 +30,19 @@ public record MergePatch(List<String> pieces, long digestChange) {
      * @throws IllegalArgumentException if it is no patch of that type
      */
     public static <T extends Record> T apply(@Nullable T before, String piece, Class<T> type) {
+        return apply(before, piece, type, Buckets.NONE);
+    }
+
+    /** The same for a patch that may name these buckets. */
+    public static <T extends Record> T apply(@Nullable T before, String piece, Class<T> type, Buckets held) {
         try {
-            return type.cast(mergeRecord(before, AcsJson.mapper().readTree(piece), type));
+            return type.cast(mergeRecord(before, AcsJson.mapper().readTree(piece), type, held));
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException("malformed patch of a " + type.getSimpleName(), malformed);
         }
     }
 
-    private static @Nullable Object merge(@Nullable Object before, JsonNode patch, JavaType type) {
+    private static @Nullable Object merge(@Nullable Object before, JsonNode patch, JavaType type, Buckets held) {
         if (patch.isNull()) {
             return null;
         } else if (patch.isString() && type.hasRawClass(String.class)) {
@@ -46,17 +51,22 @@ public record MergePatch(List<String> pieces, long digestChange) {
         } else if (!patch.isObject()) {
             return AcsJson.mapper().treeToValue(type.isMapLikeType() ? patch.path(0) : patch, type);
         } else if (type.isContainerType()) {
-            KeyedList<Object> merged = mergeRows(PatchWriter.keyed(before), patch, type.getContentType());
+            KeyedList<Object> merged = mergeRows(PatchWriter.keyed(before), patch, type.getContentType(), held);
             return type.isMapLikeType() ? merged.asMap() : merged;
         }
-        return mergeRecord(before, patch, type.getRawClass());
+        return mergeRecord(before, patch, type.getRawClass(), held);
     }
 
-    private static KeyedList<Object> mergeRows(@Nullable KeyedList<Object> before, JsonNode patch, JavaType type) {
+    private static KeyedList<Object> mergeRows(
+            @Nullable KeyedList<Object> before, JsonNode patch, JavaType type, Buckets held) {
         KeyedList<Object> old = before == null ? KeyedList.empty() : before;
         SortedTable.Editor<String, Object> rows = old.rows().edit();
         for (Map.Entry<String, JsonNode> row : patch.properties()) {
-            Object value = merge(old.find(row.getKey()), row.getValue(), type);
+            if (row.getKey().equals(Buckets.MEMBER)) {
+                row.getValue().forEach(digest -> held.rows(digest.asLong()).forEach(rows::put));
+                continue;
+            }
+            Object value = merge(old.find(row.getKey()), row.getValue(), type, held);
             if (value == null) {
                 rows.remove(row.getKey());
             } else {
@@ -66,7 +76,7 @@ public record MergePatch(List<String> pieces, long digestChange) {
         return new KeyedList<>(rows.done());
     }
 
-    private static Object mergeRecord(@Nullable Object before, JsonNode patch, Class<?> type) {
+    private static Object mergeRecord(@Nullable Object before, JsonNode patch, Class<?> type, Buckets held) {
         if (!type.isRecord() || !patch.isObject()) {
             throw new IllegalArgumentException("not a patch of a " + type.getSimpleName());
         }
@@ -75,7 +85,7 @@ public record MergePatch(List<String> pieces, long digestChange) {
         for (int i = 0; i < values.length; i++) {
             RecordType.Member member = record.members().get(i);
             JsonNode change = patch.get(member.name());
-            values[i] = change == null ? member.in(before) : merge(member.in(before), change, member.type());
+            values[i] = change == null ? member.in(before) : merge(member.in(before), change, member.type(), held);
         }
         return record.create(values);
     }

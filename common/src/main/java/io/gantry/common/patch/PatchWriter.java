@@ -3,9 +3,11 @@ package io.gantry.common.patch;
 import io.gantry.common.acs.AcsJson;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,27 @@ public final class PatchWriter {
 
     private final Map<Versions, MergePatch> known = new HashMap<>();
 
+    private final IdentityHashMap<KeyedList<Object>, List<Buckets.Bucket>> buckets = new IdentityHashMap<>();
+
+    /** The same for receivers with buckets; only of lists that contain no long one. */
+    private final Map<Versions, MergePatch> knownShort = new HashMap<>();
+
+    /** The buckets that the receiver of the current patch has. */
+    private Set<Long> held = Set.of();
+
+    /** Counts the lists that were written for one receiver alone. */
+    private long resumedLists;
+
+    /** The patch that creates a record for a receiver with these {@link Buckets}. */
+    public MergePatch resuming(Set<Long> digests, Record whole) {
+        held = digests;
+        try {
+            return diff(null, whole, false);
+        } finally {
+            held = Set.of();
+        }
+    }
+
     /** With null as {@code before}, the patch creates the record. */
     public <T extends Record> MergePatch between(@Nullable T before, T after) {
         return diff(before, after, false);
@@ -48,13 +71,17 @@ public final class PatchWriter {
             return MergePatch.NONE;
         }
         KeyedList<Object> rows = keyed(after);
-        if (rows != null) {
+        if (rows != null && rows.size() >= Buckets.MIN_ROWS && !held.isEmpty()) {
+            return resume(rows);
+        } else if (rows != null) {
             var versions = new Versions(keyed(before), rows);
-            MergePatch patch = known.get(versions);
+            Map<Versions, MergePatch> cache = held.isEmpty() ? known : knownShort;
+            MergePatch patch = cache.get(versions);
             if (patch == null) {
+                long resumedBefore = resumedLists;
                 patch = diffRows(versions.before(), rows);
-                if (nested) {
-                    known.put(versions, patch);
+                if (nested && resumedLists == resumedBefore) {
+                    cache.put(versions, patch);
                 }
             }
             return versions.before() == null
@@ -67,6 +94,34 @@ public final class PatchWriter {
         }
         return new MergePatch(
                 List.of(json(after instanceof Map ? List.of(after) : after)), Digest.of(after) - Digest.of(before));
+    }
+
+    private MergePatch resume(KeyedList<Object> rows) {
+        resumedLists++;
+        var included = new ArrayList<Long>();
+        var pieces = new ArrayList<String>();
+        long digest = 0;
+        for (Buckets.Bucket bucket : buckets.computeIfAbsent(rows, Buckets::split)) {
+            digest += bucket.rowsDigest();
+            if (held.contains(bucket.digest())) {
+                included.add(bucket.digest());
+            } else {
+                pieces.addAll(whole(bucket.rows()).pieces());
+            }
+        }
+        pieces.addFirst("{" + json(Buckets.MEMBER) + ':' + json(included) + '}');
+        return new MergePatch(pieces, digest);
+    }
+
+    /** The receiver has no buckets of lists within a long list. */
+    private MergePatch whole(KeyedList<Object> rows) {
+        Set<Long> digests = held;
+        held = Set.of();
+        try {
+            return diff(null, rows, true);
+        } finally {
+            held = digests;
+        }
     }
 
     private MergePatch diffRows(@Nullable KeyedList<Object> before, KeyedList<Object> after) {

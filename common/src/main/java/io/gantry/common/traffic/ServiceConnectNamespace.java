@@ -71,8 +71,18 @@ public record ServiceConnectNamespace(List<Endpoint> endpoints, List<Client> cli
      * @param address empty in network mode bridge
      * @param foreign whether it is of another account than the worker, and so must not call from the host's network
      *     namespace
+     * @param drainingPorts where it is called, while its stop waits for those calls
      */
-    public record Client(String task, String address, List<Ingress> ingress, boolean foreign) {
+    public record Client(
+            String task, String address, List<Ingress> ingress, boolean foreign, List<Integer> drainingPorts) {
+        public Client {
+            drainingPorts = drainingPorts == null ? List.of() : drainingPorts;
+        }
+
+        public Client(String task, String address, List<Ingress> ingress, boolean foreign) {
+            this(task, address, ingress, foreign, List.of());
+        }
+
         public Client(String task, String address, List<Ingress> ingress) {
             this(task, address, ingress, false);
         }

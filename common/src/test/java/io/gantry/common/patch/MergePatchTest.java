@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,5 +199,29 @@ class MergePatchTest {
         }
         Files.write(file, all);
         assertThat(json(reader.read("header"))).isEqualTo(json(large(3)));
+    }
+
+    @Test
+    void aRecordIsCreatedFromTheBucketsOfAnyEarlierVersion() {
+        Document earlier = large(5_000);
+        Document now = withRows(rows(earlier)
+                .without("row-1")
+                .with("new", row(new Random(2)))
+                .with("row-2", new Row("changed", 0, false, Colour.RED, List.of(), Map.of())));
+        var writer = new PatchWriter();
+        int whole = String.join("", MergePatch.between(null, now).pieces()).length();
+        for (Document held : List.of(earlier, large(600), now)) {
+            Buckets buckets = Buckets.of(held);
+            MergePatch patch = writer.resuming(Set.copyOf(buckets.digests()), now);
+            Document result = null;
+            for (String piece : patch.pieces()) {
+                result = MergePatch.apply(result, piece, Document.class, buckets);
+            }
+            assertThat(json(result)).isEqualTo(json(now));
+            assertThat(patch.digestChange()).isEqualTo(Digest.of(now));
+            assertThat(String.join("", patch.pieces()).length() < whole / 10)
+                    .isEqualTo(rows(held).size() == 5_000);
+        }
+        assertThat(json(apply(null, writer.between(null, now)))).isEqualTo(json(now));
     }
 }

@@ -17,7 +17,7 @@ import javax.net.ssl.SNIHostName;
 /**
  * Writes a line for each HTTP request of a balancer.
  *
- * @param lines called on the event loop; must not block
+ * @param lines called on any event loop; must not block
  */
 public record AccessLog(String balancerArn, Consumer<String> lines) {
     /** AWS's status for a client that left before the response. */

@@ -5,7 +5,6 @@ import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetReport;
-import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.TrafficCounter;
 import io.gantry.worker.balancer.core.WeightedChoice;
@@ -25,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The state that the listeners of one balancer share: networks, target groups and the idle timer. */
+/** What the listeners of a balancer share on one event loop: networks, target groups and the idle timer. */
 final class Balancer {
     /** Client connections and UDP flows of one balancer; further ones are closed at once. */
     private static final int MAX_CLIENTS = 50_000;
@@ -38,35 +37,66 @@ final class Balancer {
         void checkTimeout(long nowMillis);
     }
 
+    final EventLoops loops;
     final BalancerServer.Environment environment;
+    final ContextInternal context;
     final Network host;
     final Network vpc;
-    final Set<Timed> timed = new HashSet<>();
+
     final PooledConnections pooled = new PooledConnections();
     final QueuedUploads uploads = new QueuedUploads();
     final Reachability reachability = new Reachability(this);
 
     @Nullable AccessLog accessLog;
 
-    private final Map<String, TrafficCounter> traffic = new HashMap<>();
+    private final Set<Timed> timed = new HashSet<>();
+    private Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
-    private final long idleTimer;
+    private boolean ticking;
     private List<TargetGroupConfig> applied = List.of();
     private KeyedList<TargetReport> reported = KeyedList.empty();
-    private final ContextInternal context;
+
     private @Nullable Network handover;
 
-    Balancer(BalancerServer.Environment environment, ContextInternal context) {
+    Balancer(EventLoops loops, BalancerServer.Environment environment, ContextInternal context) {
+        this.loops = loops;
         this.environment = environment;
         host = new Network(context);
         this.context = context;
         vpc = onSameThread(environment.vpc(), context);
-        idleTimer = environment.host().setPeriodic(IDLE_CHECK_MILLIS, _ -> {
-            long now = nowMillis();
-            List.copyOf(timed).forEach(each -> each.checkTimeout(now));
-            pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
-            uploads.enforceLimit();
-        });
+    }
+
+    boolean isFirst() {
+        return equals(loops.first());
+    }
+
+    /** Starts to check the timeout of a client's connection or flow. */
+    void track(Timed client) {
+        if (timed.add(client)) {
+            loops.clients.incrementAndGet();
+        }
+        if (!ticking) {
+            ticking = true;
+            host.call(vertx -> vertx.setPeriodic(IDLE_CHECK_MILLIS, this::tick));
+        }
+    }
+
+    void untrack(Timed client) {
+        if (timed.remove(client)) {
+            loops.clients.decrementAndGet();
+        }
+    }
+
+    /** A loop without connections has no timer. */
+    private void tick(long timer) {
+        long now = nowMillis();
+        List.copyOf(timed).forEach(each -> each.checkTimeout(now));
+        pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
+        uploads.enforceLimit();
+        if (timed.isEmpty() && pooled.isEmpty()) {
+            ticking = false;
+            environment.host().cancelTimer(timer);
+        }
     }
 
     /** A socket keeps the namespace that it was made in, so all sides can share one thread. */
@@ -96,7 +126,7 @@ final class Balancer {
 
     /** The VPC's router has already applied the security groups to clients in the VPC. */
     boolean admits(Network front, String protocol, String clientAddress, int listenerPort) {
-        return timed.size() < MAX_CLIENTS
+        return loops.clients.get() < MAX_CLIENTS
                 && (front.equals(vpc) || environment.ingress().allows(protocol, clientAddress, listenerPort));
     }
 
@@ -111,6 +141,10 @@ final class Balancer {
                     .update(config);
         }
         leaving.forEach(arn -> Objects.requireNonNull(groups.remove(arn)).close());
+    }
+
+    @Nullable TargetGroup group(String arn) {
+        return groups.get(arn);
     }
 
     Collection<TargetGroup> groups() {
@@ -143,7 +177,8 @@ final class Balancer {
         return traffic("");
     }
 
-    List<TrafficCounts> takeTraffic(String source) {
+    /** The counters since the last call, by their names. */
+    Map<String, TrafficCounter> takeTraffic() {
         traffic().add(Counter.ACTIVE_CONNECTIONS, timed.size());
         for (TargetGroup group : groups.values()) {
             int active = group.inFlight();
@@ -151,14 +186,12 @@ final class Balancer {
                 group.traffic().add(Counter.ACTIVE_CONNECTIONS, active);
             }
         }
-        List<TrafficCounts> counts = traffic.entrySet().stream()
-                .map(each -> each.getValue().counts(source, each.getKey()))
-                .toList();
-        traffic.clear();
-        return counts;
+        Map<String, TrafficCounter> taken = traffic;
+        traffic = new HashMap<>();
+        return taken;
     }
 
-    /** Sets the report with this key, or removes it. */
+    /** Sets the report with this key, or removes it; only on the first loop. */
     void report(String key, @Nullable TargetReport report) {
         if (!Objects.equals(reported.find(key), report)) {
             reported = reported.with(key, report);
@@ -167,7 +200,7 @@ final class Balancer {
     }
 
     Future<?> close() {
-        environment.host().cancelTimer(idleTimer);
+        List.copyOf(timed).forEach(this::untrack);
         groups.values().forEach(TargetGroup::close);
         return Future.join(host.close(), vpc.close(), handover == null ? Future.succeededFuture() : handover.close());
     }

@@ -8,6 +8,7 @@ import io.gantry.common.traffic.SharedPort;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.TrafficCounter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,10 +33,11 @@ import org.jspecify.annotations.Nullable;
 /** Runs one load balancer. Any thread may call it; calls take effect in order. */
 public final class BalancerServer {
     /**
-     * Where a balancer runs. The callbacks run on its event loop and must not block.
+     * Where a balancer runs. The callbacks run on any of its event loops and must not block.
      *
      * @param host listens, and calls the targets outside the VPC
      * @param vpc opens its sockets in the balancer's network namespace; may be {@code host}
+     * @param maxEventLoops how many of the host's event loops it may use
      * @param localPort the port to bind for a listener's port
      * @param sparePort the same for {@link Side#HOST_EPHEMERAL}; 0 lets the kernel choose
      * @param reports gets the reports on all checked targets whenever one changes
@@ -42,6 +45,7 @@ public final class BalancerServer {
     public record Environment(
             Vertx host,
             Vertx vpc,
+            int maxEventLoops,
             String bindAddress,
             IntUnaryOperator localPort,
             IntUnaryOperator sparePort,
@@ -51,11 +55,12 @@ public final class BalancerServer {
         public Environment(
                 Vertx host,
                 Vertx vpc,
+                int maxEventLoops,
                 String bindAddress,
                 IntUnaryOperator localPort,
                 Ingress ingress,
                 Consumer<List<TargetReport>> reports) {
-            this(host, vpc, bindAddress, localPort, _ -> 0, ingress, reports);
+            this(host, vpc, maxEventLoops, bindAddress, localPort, _ -> 0, ingress, reports);
         }
     }
 
@@ -101,11 +106,14 @@ public final class BalancerServer {
             Set<Side> sides,
             @Nullable Sharing sharing) {}
 
+    /** Each loop has a copy of all targets, and connections of its own to them. */
+    public static final int MAX_EVENT_LOOPS = 16;
+
     private final Environment environment;
     private final ContextInternal context;
-    private final Map<Binding, Frontend> frontends = new HashMap<>();
+    private final Map<Binding, BoundListener> listening = new HashMap<>();
     private final Map<Binding, BoundPort> ports = new HashMap<>();
-    private volatile @Nullable Balancer balancer;
+    private final EventLoops loops;
     private volatile @Nullable AccessLog accessLog;
     private Future<?> lastCall = Future.succeededFuture();
     private boolean closed;
@@ -116,6 +124,7 @@ public final class BalancerServer {
     public BalancerServer(Environment environment) {
         this.environment = environment;
         context = ((VertxInternal) environment.host()).createEventLoopContext();
+        loops = new EventLoops(environment, context);
     }
 
     /**
@@ -145,10 +154,10 @@ public final class BalancerServer {
         return inOrder(() -> {
             applied = null;
             List<Future<?>> stopping = new ArrayList<>();
-            for (Binding binding : List.copyOf(frontends.keySet())) {
+            for (Binding binding : List.copyOf(listening.keySet())) {
                 if (binding.side() == side) {
                     stopping.add(
-                            Objects.requireNonNull(frontends.remove(binding)).shutdown(grace));
+                            Objects.requireNonNull(listening.remove(binding)).shutdown(grace));
                 }
             }
             return Future.join(stopping);
@@ -157,18 +166,21 @@ public final class BalancerServer {
 
     /** The traffic since the last call: of the whole balancer, and of each target group. */
     public Future<List<TrafficCounts>> takeTraffic(String source) {
-        Promise<List<TrafficCounts>> taken = Promise.promise();
-        context.runOnContext(_ -> {
-            Balancer running = balancer;
-            taken.complete(running == null ? List.of() : running.takeTraffic(source));
-        });
-        return taken.future();
+        return loops.call(loops.all, balancer -> Future.succeededFuture(balancer.takeTraffic()))
+                .map(taken -> {
+                    var sums = new HashMap<String, TrafficCounter>();
+                    taken.forEach(counters ->
+                            counters.forEach((name, each) -> sums.merge(name, each, TrafficCounter::addAll)));
+                    return sums.entrySet().stream()
+                            .map(each -> each.getValue().counts(source, each.getKey()))
+                            .toList();
+                });
     }
 
     /** The ports of the listeners on one side. */
     public Future<List<BoundPort>> boundPorts(Side side) {
         Promise<List<BoundPort>> found = Promise.promise();
-        context.runOnContext(_ -> found.complete(frontends.keySet().stream()
+        context.runOnContext(_ -> found.complete(listening.keySet().stream()
                 .filter(binding -> binding.side() == side)
                 .map(binding -> Objects.requireNonNull(ports.get(binding)))
                 .toList()));
@@ -184,8 +196,9 @@ public final class BalancerServer {
     public Future<Void> close() {
         return inOrder(() -> {
             closed = true;
-            return unbind(Set.copyOf(frontends.keySet()))
-                    .eventually(() -> balancer == null ? Future.succeededFuture() : balancer.close());
+            return unbind(Set.copyOf(listening.keySet()))
+                    .eventually(() ->
+                            loops.call(loops.all, balancer -> balancer.close().mapEmpty()));
         });
     }
 
@@ -201,10 +214,6 @@ public final class BalancerServer {
     }
 
     private Future<?> reconcile(BalancerConfig config, Set<Side> sides, @Nullable Sharing sharing) {
-        Balancer shared = balancer == null ? new Balancer(environment, context) : balancer;
-        balancer = shared;
-        shared.accessLog = accessLog;
-        shared.update(config.targetGroups());
         var attributes = new Attributes(config.attributes());
         Applied before = applied;
         applied = null;
@@ -215,18 +224,34 @@ public final class BalancerServer {
                 ? KeyedList.difference(before.config().listeners(), config.listeners())
                 : null;
         Map<Binding, Listener> wanted = bindings(change == null ? config.listeners() : change.added(), sides, sharing);
-        var leaving = new HashSet<>((change == null ? frontends : bindings(change.removed(), sides, sharing)).keySet());
+        var leaving = new HashSet<>((change == null ? listening : bindings(change.removed(), sides, sharing)).keySet());
         leaving.removeAll(wanted.keySet());
         Future<?> unbound = unbind(leaving);
-        List<Future<?>> results = new ArrayList<>();
+        var changed = new HashMap<BoundListener, Listener>();
+        var added = new LinkedHashMap<Binding, Listener>();
         wanted.forEach((binding, listener) -> {
-            // Rules change in the same turn of the event loop as the groups that they name.
-            Future<?> ready = frontends.containsKey(binding) ? context.succeededFuture() : unbound;
-            results.add(ready.transform(_ -> configure(shared, binding, listener, attributes, sharing))
-                    .recover(failure -> Future.failedFuture(new IllegalStateException(
-                            "listener on port " + listener.port() + ": " + failure, failure))));
+            BoundListener running = listening.get(binding);
+            if (running == null) {
+                added.put(binding, listener);
+            } else {
+                changed.put(running, listener);
+            }
         });
-        results.add(unbound);
+        AccessLog log = accessLog;
+        // Rules change in the same turn of each event loop as the groups that they name.
+        Future<?> updated = loops.call(loops.all, balancer -> {
+            balancer.accessLog = log;
+            balancer.update(config.targetGroups());
+            var updates = new ArrayList<Future<?>>();
+            changed.forEach((running, listener) -> updates.add(naming(listener, Future.future(done -> {
+                running.update(balancer, listener, attributes);
+                done.complete();
+            }))));
+            return Future.join(updates);
+        });
+        List<Future<?>> results = new ArrayList<>(List.of(unbound, updated));
+        added.forEach((binding, listener) ->
+                results.add(naming(listener, unbound.transform(_ -> bind(binding, listener, attributes, sharing)))));
         return Future.join(results)
                 .andThen(all -> applied = all.succeeded() ? new Applied(config, sides, sharing) : null);
     }
@@ -256,13 +281,12 @@ public final class BalancerServer {
         return bindings;
     }
 
-    private Future<?> configure(
-            Balancer shared, Binding binding, Listener listener, Attributes attributes, @Nullable Sharing sharing) {
-        Frontend running = frontends.get(binding);
-        if (running != null) {
-            running.update(listener, attributes);
-            return Future.succeededFuture();
-        }
+    private static Future<?> naming(Listener listener, Future<?> result) {
+        return result.recover(failure -> Future.failedFuture(
+                new IllegalStateException("listener on port " + listener.port() + ": " + failure, failure)));
+    }
+
+    private Future<?> bind(Binding binding, Listener listener, Attributes attributes, @Nullable Sharing sharing) {
         SharedPortServer.Endpoint endpoint = binding.endpoint();
         Sharing handover = binding.side() == Side.SHARED && endpoint == null ? sharing : null;
         boolean inHost = binding.side() == Side.HOST || binding.side() == Side.HOST_EPHEMERAL || endpoint != null;
@@ -274,36 +298,30 @@ public final class BalancerServer {
             case VPC_EPHEMERAL -> 0;
             case SHARED -> endpoint == null ? 0 : endpoint.port();
         };
-        Network front = handover != null ? shared.handover(handover.server()) : inHost ? shared.host : shared.vpc;
+        Function<Balancer, Network> network = balancer ->
+                handover != null ? balancer.handover(handover.server()) : inHost ? balancer.host : balancer.vpc;
         Predicate<String> misdirected = host ->
                 handover != null && handover.server().routes().isMisdirected(handover.nodeId(), binding.port(), host);
-        return front.call(_ -> {
-            Frontend frontend = switch (binding.protocol()) {
-                case HTTP, HTTPS -> new HttpFrontend(shared, front, listener, attributes, misdirected);
-                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
-                case UDP ->
-                    new UdpFrontend(
-                            shared,
-                            front,
-                            listener,
-                            endpoint != null || environment.bindAddress().isEmpty()
-                                    ? address
-                                    : environment.bindAddress());
-            };
-            return frontend.listen(address, port)
-                    .onSuccess(bound -> {
-                        frontends.put(binding, frontend);
-                        ports.put(binding, new BoundPort(binding.protocol() == Protocol.UDP, binding.port(), bound));
-                    })
-                    .onFailure(_ -> frontend.close());
-        });
+        boolean udp = binding.protocol() == Protocol.UDP;
+        String ownAddress =
+                endpoint != null || environment.bindAddress().isEmpty() ? address : environment.bindAddress();
+        var bound = new BoundListener(loops, udp, listener, attributes);
+        return bound.listen(address, port, network, (balancer, front) -> switch (binding.protocol()) {
+                    case HTTP, HTTPS -> new HttpFrontend(balancer, front, bound, listener, attributes, misdirected);
+                    case TCP, TLS, TCP_UDP -> new TcpFrontend(balancer, front, bound, listener);
+                    case UDP -> new UdpFrontend(balancer, front, listener, ownAddress);
+                })
+                .onSuccess(actual -> {
+                    listening.put(binding, bound);
+                    ports.put(binding, new BoundPort(udp, binding.port(), actual));
+                });
     }
 
     private Future<?> unbind(Set<Binding> bindings) {
         List<Future<?>> closing = new ArrayList<>();
         for (Binding binding : bindings) {
             ports.remove(binding);
-            closing.add(Objects.requireNonNull(frontends.remove(binding)).close());
+            closing.add(Objects.requireNonNull(listening.remove(binding)).close());
         }
         return Future.join(closing);
     }

@@ -56,7 +56,7 @@ final class ClientConnection implements Balancer.Timed {
         exchanges.remove(exchange);
         idleSinceMillis = Balancer.nowMillis();
         if (closing && exchanges.isEmpty() && !Sockets.channel(connection).isOpen()) {
-            frontend.balancer.timed.remove(this);
+            frontend.balancer.untrack(this);
         }
         if (isHttp2() && !goingAway && isExpired()) {
             goingAway = true;

@@ -175,7 +175,7 @@ final class Forwarding {
 
     /** Only a handshake shows that the target's machine is still there. */
     private boolean needsNewConnection(Upstream chosen) {
-        return exchange.activeMillis() - chosen.heardMillis > MAX_UNHEARD_MILLIS
+        return exchange.activeMillis() - chosen.state.heardMillis() > MAX_UNHEARD_MILLIS
                 && !SAFE.contains(request.method().name())
                 && group.canTakeOutTargets();
     }
@@ -348,7 +348,7 @@ final class Forwarding {
 
         answered = true;
         exchange.touch();
-        chosen.heardMillis = exchange.activeMillis();
+        chosen.state.heard(exchange.activeMillis());
         if (!relay.copyHead()) {
             relay.fail();
             return;

@@ -5,9 +5,9 @@ import io.gantry.worker.balancer.core.Attributes;
 import io.vertx.core.Future;
 import java.time.Duration;
 
-/** The bound socket of a listener. */
+/** Serves the connections that one event loop gets from a listener's socket. */
 interface Frontend {
-    /** Yields the bound port; the kernel chooses one for 0. */
+    /** Yields the bound port; the kernel chooses one for a port below 1. */
     Future<Integer> listen(String address, int port);
 
     /**

@@ -15,8 +15,7 @@ import java.util.function.Supplier;
  * target again for each request.
  */
 final class Http1Pool {
-    private static final int MAX_CONNECTIONS = 16_384;
-
+    private final int maxConnections;
     private final Supplier<Future<HttpClientConnection>> connector;
 
     /** The last one was used last. */
@@ -26,7 +25,8 @@ final class Http1Pool {
     private int connections;
     private boolean closed;
 
-    Http1Pool(Supplier<Future<HttpClientConnection>> connector) {
+    Http1Pool(int maxConnections, Supplier<Future<HttpClientConnection>> connector) {
+        this.maxConnections = maxConnections;
         this.connector = connector;
     }
 
@@ -49,7 +49,7 @@ final class Http1Pool {
     }
 
     private void connectIfWanted() {
-        while (connections < MAX_CONNECTIONS && !waiting.isEmpty()) {
+        while (connections < maxConnections && !waiting.isEmpty()) {
             connections++;
             connector.get().map(Member::new).onComplete(waiting.remove()).onFailure(_ -> vacate());
         }

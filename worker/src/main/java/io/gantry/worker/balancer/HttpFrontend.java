@@ -2,7 +2,6 @@ package io.gantry.worker.balancer;
 
 import io.gantry.common.http.LateUpgradeFilter;
 import io.gantry.common.traffic.BalancerConfig.Listener;
-import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** An HTTP or HTTPS listener: admits connections, validates requests and applies the rules. */
 final class HttpFrontend implements Frontend {
@@ -50,9 +48,9 @@ final class HttpFrontend implements Frontend {
     final int port;
     final String scheme;
     private final Map<HttpConnection, ClientConnection> clients = new HashMap<>();
-    private final @Nullable ListenerTls tls;
+
     private final HttpServer server;
-    private final ListeningSocket socket = new ListeningSocket();
+    private final ListeningSocket socket;
     private RuleMatcher rules;
     private final Network front;
 
@@ -63,14 +61,20 @@ final class HttpFrontend implements Frontend {
     private boolean shuttingDown;
 
     HttpFrontend(
-            Balancer balancer, Network front, Listener listener, Attributes attributes, Predicate<String> misdirected) {
+            Balancer balancer,
+            Network front,
+            BoundListener bound,
+            Listener listener,
+            Attributes attributes,
+            Predicate<String> misdirected) {
         this.misdirected = misdirected;
         this.balancer = balancer;
         this.front = front;
         port = listener.port();
         rules = new RuleMatcher(listener.rules());
         settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
-        tls = listener.protocol() == Protocol.HTTPS ? new ListenerTls(listener, alpn(attributes)) : null;
+        socket = bound.socket;
+        ListenerTls tls = bound.tls;
         scheme = tls == null ? "http" : "https";
         HttpServerOptions options = new HttpServerOptions()
                 // Saves a write queue of 5 KiB for each connection.
@@ -94,10 +98,6 @@ final class HttpFrontend implements Frontend {
         server = front.call(vertx -> vertx.createHttpServer(options));
     }
 
-    private static List<String> alpn(Attributes attributes) {
-        return attributes.flag("routing.http2.enabled", true) ? List.of("h2", "http/1.1") : List.of("http/1.1");
-    }
-
     @Override
     public Future<Integer> listen(String address, int localPort) {
         return server.connectionHandler(this::accept)
@@ -112,9 +112,6 @@ final class HttpFrontend implements Frontend {
     public void update(Listener listener, Attributes attributes) {
         rules = new RuleMatcher(listener.rules());
         settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
-        if (tls != null) {
-            tls.update(listener, alpn(attributes));
-        }
     }
 
     @Override
@@ -151,14 +148,14 @@ final class HttpFrontend implements Frontend {
         Sockets.delayShutdown(connection, SHUTDOWN_DELAY);
         var client = new ClientConnection(this, connection);
         clients.put(connection, client);
-        balancer.timed.add(client);
+        balancer.track(client);
         balancer.traffic().increment(Counter.NEW_CONNECTIONS);
         // The channel's own future, since the connection's handler is lost in an upgrade.
         Sockets.channel(connection).closeFuture().addListener(_ -> {
             client.ignoreFurtherRequests();
             clients.remove(connection);
             if (client.exchanges.isEmpty()) {
-                balancer.timed.remove(client);
+                balancer.untrack(client);
             }
         });
     }

@@ -2,6 +2,8 @@ package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.BalancerConfig.Certificate;
 import io.gantry.common.traffic.BalancerConfig.Listener;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.worker.balancer.core.Attributes;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -33,14 +35,14 @@ final class ListenerTls extends SslContext {
     /** The JDK's handshakes hold up the event loop for many milliseconds each. */
     private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
 
-    private Current current;
+    private volatile Current current;
 
-    ListenerTls(Listener listener, List<String> alpn) {
-        current = load(settings(listener, alpn));
+    ListenerTls(Listener listener, Attributes attributes) {
+        current = load(settings(listener, attributes));
     }
 
-    void update(Listener listener, List<String> alpn) {
-        Settings wanted = settings(listener, alpn);
+    void update(Listener listener, Attributes attributes) {
+        Settings wanted = settings(listener, attributes);
         // A control-plane node sends no certificates while it lacks the encryption key.
         if (!wanted.equals(current.settings()) && !wanted.certificates().isEmpty()) {
             current = load(wanted);
@@ -62,8 +64,24 @@ final class ListenerTls extends SslContext {
         });
     }
 
-    private static Settings settings(Listener listener, List<String> alpn) {
-        return new Settings(listener.certificates(), Objects.requireNonNullElse(listener.sslPolicy(), ""), alpn);
+    private static Settings settings(Listener listener, Attributes attributes) {
+        return new Settings(
+                listener.certificates(),
+                Objects.requireNonNullElse(listener.sslPolicy(), ""),
+                alpn(listener, attributes));
+    }
+
+    private static List<String> alpn(Listener listener, Attributes attributes) {
+        if (listener.protocol() == Protocol.HTTPS) {
+            return attributes.flag("routing.http2.enabled", true) ? List.of("h2", "http/1.1") : List.of("http/1.1");
+        }
+        return switch (listener.alpn().isEmpty() ? "None" : listener.alpn().getFirst()) {
+            case "HTTP1Only" -> List.of("http/1.1", "http/1.0");
+            case "HTTP2Only" -> List.of("h2");
+            case "HTTP2Optional" -> List.of("http/1.1", "http/1.0", "h2");
+            case "HTTP2Preferred" -> List.of("h2", "http/1.1", "http/1.0");
+            default -> List.of();
+        };
     }
 
     /** Every policy gets only ECDHE with authenticated ciphers, and TLS 1.2 unless it requires 1.3. */

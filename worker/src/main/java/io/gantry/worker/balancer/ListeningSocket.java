@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
  * down, and close those connections without an answer.
  */
 final class ListeningSocket {
-    private @Nullable Channel socket;
+    private volatile @Nullable Channel socket;
 
     /** Vert.x exposes the socket only as the parent of a connection. */
     void accepted(Channel connection) {
         socket = connection.parent();
     }
 
-    /** Completes on the event loop, after the server has seen each accepted connection. */
+    /** Completes on the caller's event loop, after that has seen each of its accepted connections. */
     Future<Void> close() {
-        if (socket == null) {
+        Channel listening = socket;
+        if (listening == null) {
             return Future.succeededFuture();
         }
         ContextInternal context = ContextInternal.current();
         Promise<Void> closed = context.promise();
-        var _ = socket.close().addListener(_ -> context.runOnContext(_ -> closed.complete()));
+        var _ = listening.close().addListener(_ -> context.runOnContext(_ -> closed.complete()));
         return closed.future();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Opens sockets in one network namespace, and runs their events on the balancer's event loop. */
+/** Opens sockets in one network namespace, and runs their events on one event loop of the balancer. */
 final class Network {
     static final int CONNECT_TIMEOUT_MILLIS = 10_000;
 
@@ -27,7 +27,7 @@ final class Network {
         client = call(Vertx::createNetClient);
     }
 
-    /** Runs an action of this namespace's Vert.x; only on the balancer's event loop. */
+    /** Runs an action of this namespace's Vert.x; only on one event loop of the balancer. */
     <T> T call(Function<Vertx, T> action) {
         ContextInternal previous = context.beginDispatch();
         try {

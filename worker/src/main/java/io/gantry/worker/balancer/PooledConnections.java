@@ -55,4 +55,8 @@ final class PooledConnections {
         return millis - use.releasedMillis >= use.frontend.settings().idleMillis()
                 || (connection instanceof Http1ClientConnection http1 && !http1.isValid());
     }
+
+    boolean isEmpty() {
+        return uses.isEmpty();
+    }
 }

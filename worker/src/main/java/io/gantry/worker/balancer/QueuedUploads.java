@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The uploads of one balancer that wait for their targets. All balancers of the process share one limit. Above it, a
- * balancer that has more than an equal share rejects the uploads that have made no progress for longest.
+ * The uploads that wait for their targets, on one event loop of a balancer. All of the process share one limit. Above
+ * it, a loop that has more than an equal share rejects the uploads that have made no progress for longest.
  */
 final class QueuedUploads {
     private static final long MAX_PROCESS_BYTES = 128 << 20;
 
     private static final AtomicLong processBytes = new AtomicLong();
-    private static final AtomicInteger queuingBalancers = new AtomicInteger();
+    private static final AtomicInteger queuingLoops = new AtomicInteger();
 
     /** In the order of their last progress. */
     private final SequencedMap<Upload, Long> uploads = new LinkedHashMap<>();
@@ -26,13 +26,13 @@ final class QueuedUploads {
             uploads.put(upload, queued);
         }
         long change = queued - (before == null ? 0 : before);
-        queuingBalancers.addAndGet(Long.signum(bytes + change) - Long.signum(bytes));
+        queuingLoops.addAndGet(Long.signum(bytes + change) - Long.signum(bytes));
         processBytes.addAndGet(change);
         bytes += change;
     }
 
     void enforceLimit() {
-        while (processBytes.get() > MAX_PROCESS_BYTES && bytes * queuingBalancers.get() > MAX_PROCESS_BYTES) {
+        while (processBytes.get() > MAX_PROCESS_BYTES && bytes * queuingLoops.get() > MAX_PROCESS_BYTES) {
             uploads.firstEntry().getKey().reject();
         }
     }

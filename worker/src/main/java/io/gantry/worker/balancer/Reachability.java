@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes out the targets that no longer accept connections, long before their health checks fail. A machine's kernel
- * accepts connections for a slow application, so that one stays in. Nothing here changes a target's health.
+ * accepts connections for a slow application, so that one stays in. Nothing here changes a target's health. It runs on
+ * the balancer's first event loop.
  */
 final class Reachability {
     /** How long a connection may take while there is another target to try. */
@@ -34,8 +35,8 @@ final class Reachability {
     }
 
     private void suspect(TargetGroup group, Upstream target, boolean sweeps) {
-        if (!target.suspected && group.canTakeOutTargets()) {
-            target.suspected = true;
+        if (!target.state.suspected && group.canTakeOutTargets()) {
+            target.state.suspected = true;
             check(group, target, sweeps);
         }
     }
@@ -51,17 +52,17 @@ final class Reachability {
                 .onSuccess(NetSocket::close)
                 .onComplete(result -> {
                     if (result.succeeded()) {
-                        target.heardMillis = Balancer.nowMillis();
+                        target.state.heard(Balancer.nowMillis());
                     }
-                    if (target.heardMillis >= began) {
-                        target.suspected = false;
-                        target.unreachable = false;
+                    if (target.state.heardMillis() >= began) {
+                        target.state.suspected = false;
+                        target.state.unreachable = false;
                         return;
                     }
                     if (sweeps && isSilence(result.cause())) {
                         sweep(group, began);
                     }
-                    target.takeOut();
+                    group.takeOut(target);
                     balancer.after(RECHECK_MILLIS, _ -> check(group, target, false));
                 });
     }
@@ -81,7 +82,7 @@ final class Reachability {
         // Each task has a proxy for Service Connect, so all of them together would flood the namespace.
         for (TargetGroup group : origin.endpoint == null ? balancer.groups() : List.of(origin)) {
             group.eligibleTargets().stream()
-                    .filter(other -> other.heardMillis < sinceMillis)
+                    .filter(other -> other.state.heardMillis() < sinceMillis)
                     .limit(MAX_SWEPT_IN_GROUP)
                     .toList()
                     .forEach(other -> suspect(group, other, false));

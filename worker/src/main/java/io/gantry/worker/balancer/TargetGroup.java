@@ -14,27 +14,25 @@ import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import io.gantry.worker.balancer.core.TrafficCounter;
+import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the targets of one group, schedules their health checks and picks among them. */
+/** Keeps the targets of one group on one event loop, and picks among them. */
 final class TargetGroup {
     /** Lets requests finish that began just before a target with no deregistration delay left. */
     private static final long REMOVAL_GRACE_MILLIS = 2_000;
-
-    private static final long MIN_EARLY_CHECK_MILLIS = 200;
-    private static final long MAX_EARLY_CHECK_MILLIS = 2_000;
-
-    /** A target that has never passed a check by then is not starting any more. */
-    private static final long MAX_STARTING_MILLIS = 30 * 60_000;
 
     final String token;
     final HeldRequests held;
@@ -43,16 +41,25 @@ final class TargetGroup {
     final @Nullable ServiceConnectGroup endpoint;
 
     private final Balancer balancer;
+    /** The group on the first loop, or null if this is that one. It has each configuration before the other loops. */
+    private final @Nullable TargetGroup original;
+
+    /** Null on the other loops, and for Service Connect. */
+    private final @Nullable TargetChecks checks;
+
+    /** The position of round robin, on all loops. */
+    private final AtomicLong turn;
+
     private final String trafficName;
     private final Map<String, Upstream> targets = new HashMap<>();
-    private final Map<Upstream, Long> checkTimers = new HashMap<>();
+
     private final EligibleTargets<Upstream> eligible = new EligibleTargets<>();
     private final ExtendedTurns<Upstream> extendedTurns = new ExtendedTurns<>();
     private TargetGroupConfig config;
     private Attributes attributes;
     private TargetChoice choice;
     private List<Target> applied = List.of();
-    private long turn;
+
     private boolean actsEarly;
 
     /** Whether no target has been healthy since the group had none. */
@@ -61,13 +68,18 @@ final class TargetGroup {
     TargetGroup(Balancer balancer, TargetGroupConfig config) {
         this.balancer = balancer;
         this.config = config;
-        held = new HeldRequests(this::reportHeld);
+        original = balancer.isFirst()
+                ? null
+                : Objects.requireNonNull(balancer.loops.first().group(config.arn()));
+        turn = original == null ? new AtomicLong() : original.turn;
+        held = new HeldRequests(original == null ? new AtomicInteger() : original.held.count, this::reportHeld);
         token = StickyCookie.token(config.arn());
         String discoveryName = config.attributes().get(ServiceConnectAttributes.DISCOVERY_NAME);
         endpoint = discoveryName == null ? null : new ServiceConnectGroup();
         trafficName = discoveryName == null ? config.arn() : discoveryName;
         attributes = new Attributes(config.attributes());
         choice = TargetChoice.of(attributes);
+        checks = original == null && endpoint == null ? new TargetChecks(balancer, this) : null;
     }
 
     /** Takes time only for the targets that have changed, unless the health check has. */
@@ -77,11 +89,8 @@ final class TargetGroup {
         attributes = new Attributes(wanted.attributes());
         choice = TargetChoice.of(attributes);
         actsEarly = !attributes.flag(TargetGroupConfig.AWS_TIMING, false);
-        if (checkChanged) {
-            List.copyOf(checkTimers.keySet()).forEach(upstream -> {
-                stopChecks(upstream);
-                scheduleCheck(upstream, 1);
-            });
+        if (checkChanged && checks != null) {
+            checks.restart();
         }
         KeyedList.Difference<Target> change = KeyedList.difference(applied, wanted.targets());
         applied = wanted.targets();
@@ -105,41 +114,76 @@ final class TargetGroup {
 
     private void put(Target target) {
         Upstream known = targets.get(target.key());
-        Upstream upstream =
-                known != null ? known : new Upstream(target, config, target.inVpc() ? balancer.vpc : balancer.host);
+        Upstream upstream = known != null ? known : create(target);
         targets.put(target.key(), upstream);
         boolean wasHealthy = upstream.healthy();
+
         upstream.target = target;
+        upstream.closeIfUnused();
         startSlowly(upstream, wasHealthy);
-        if (target.draining() || endpoint != null) {
-            stopChecks(upstream);
-        } else if (!checkTimers.containsKey(upstream)) {
-            scheduleCheck(upstream, 1);
+        if (checks != null) {
+            checks.update(upstream);
         }
-        if (endpoint != null) {
-            return;
+        if (!target.draining()) {
+            upstream.state.idleLoops.remove(balancer);
+        } else if (actsEarly && endpoint == null) {
+            upstream.whenIdle(() -> reportIdle(upstream));
         }
-        if (target.draining() && actsEarly) {
-            upstream.whenIdle(() -> balancer.report(target.key(), TargetReport.idle(target.key())));
-        } else if (known == null && !target.healthy()) {
-            checkEarly(upstream, Balancer.nowMillis());
+    }
+
+    private Upstream create(Target target) {
+        TargetState state =
+                original == null ? new TargetState() : Objects.requireNonNull(original.targets.get(target.key())).state;
+        return new Upstream(target, state, config, balancer);
+    }
+
+    /** Runs an action for a target on these loops, except where it has been removed. */
+    private Future<?> onLoops(List<Balancer> loops, Upstream upstream, BiConsumer<TargetGroup, Upstream> action) {
+        String arn = config.arn();
+        String key = upstream.target.key();
+        return balancer.loops
+                .call(loops, loop -> {
+                    TargetGroup group = loop.group(arn);
+                    Upstream copy = group == null ? null : group.targets.get(key);
+                    if (group != null && copy != null && copy.state.equals(upstream.state)) {
+                        action.accept(group, copy);
+                    }
+                    return Future.succeededFuture();
+                })
+                .onFailure(balancer.context::reportException);
+    }
+
+    private void onFirstLoop(Upstream upstream, BiConsumer<TargetGroup, Upstream> action) {
+        onLoops(List.of(balancer.loops.first()), upstream, action);
+    }
+
+    private void reportIdle(Upstream upstream) {
+        Set<Balancer> idle = upstream.state.idleLoops;
+        if (upstream.draining() && idle.add(balancer) && idle.size() == balancer.loops.all.size()) {
+            String key = upstream.target.key();
+            onFirstLoop(upstream, (group, _) -> group.balancer.report(key, TargetReport.idle(key)));
         }
     }
 
     private void updateCold() {
         cold = eligibleCount() == 0 || (cold && !eligible.anyHealthy());
         if (!holdsRequests()) {
-            releaseHeld();
+            held.release();
         }
     }
 
-    private void releaseHeld() {
-        held.release();
-        reportHeld();
+    private void reportHeld() {
+        String arn = config.arn();
+        Balancer first = balancer.loops.first();
+        first.context.emit(_ -> {
+            TargetGroup group = first.group(arn);
+            first.report(arn, group == null || group.held.isEmpty() ? null : new TargetReport(arn, false, null, null));
+        });
     }
 
-    private void reportHeld() {
-        balancer.report(config.arn(), held.isEmpty() ? null : new TargetReport(config.arn(), false, null, null));
+    /** Whether it acts before AWS's timers would. */
+    boolean actsEarly() {
+        return actsEarly;
     }
 
     /** Whether a new request has to wait for a target. */
@@ -147,46 +191,20 @@ final class TargetGroup {
         return cold && attributes.flag(TargetGroupConfig.HOLD_REQUESTS, false);
     }
 
-    /** Checks a new target often, until it first passes. Only a success counts, and it needs no threshold. */
-    private void checkEarly(Upstream upstream, long sinceMillis) {
-        long age = Balancer.nowMillis() - sinceMillis;
-        long delay = held.isEmpty()
-                ? Math.clamp(age / 20, MIN_EARLY_CHECK_MILLIS, MAX_EARLY_CHECK_MILLIS)
-                : MIN_EARLY_CHECK_MILLIS;
-        balancer.after(delay, _ -> {
-            if (!isStarting(upstream) || age > MAX_STARTING_MILLIS || !(actsEarly || holdsRequests())) {
-                return;
-            }
-            if (!actsEarly && held.isEmpty()) {
-                checkEarly(upstream, sinceMillis);
-                return;
-            }
-            HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
-                if (result.passed() && isStarting(upstream)) {
-                    setHealth(upstream, HealthState.INITIAL.after(result, config.healthCheck()));
-                } else {
-                    checkEarly(upstream, sinceMillis);
-                }
-            });
-        });
-    }
-
-    private static boolean isStarting(Upstream upstream) {
-        return !upstream.hasPassed && !upstream.isRemoved() && !upstream.draining();
-    }
-
     /** Stops the checks; traffic under way continues. */
     void close() {
         List.copyOf(targets.values()).forEach(this::remove);
-        releaseHeld();
+        held.release();
     }
 
     private void remove(Upstream upstream) {
         targets.remove(upstream.target.key());
         eligible.remove(upstream);
         extendedTurns.cancel(upstream);
-        balancer.report(upstream.target.key(), null);
-        stopChecks(upstream);
+        if (checks != null) {
+            balancer.report(upstream.target.key(), null);
+            checks.stop(upstream);
+        }
         upstream.remove();
         if (endpoint != null) {
             endpoint.forget(upstream);
@@ -213,9 +231,9 @@ final class TargetGroup {
         return balancer.traffic(trafficName);
     }
 
-    /** The requests, connections and flows that its targets are serving. */
+    /** The requests, connections and flows of this loop that its targets are serving. */
     int inFlight() {
-        return targets.values().stream().mapToInt(Upstream::outstanding).sum();
+        return targets.values().stream().mapToInt(Upstream::inFlight).sum();
     }
 
     /** How many targets may get new requests. */
@@ -234,21 +252,28 @@ final class TargetGroup {
     }
 
     void suspect(Upstream upstream) {
-        balancer.reachability.suspect(this, upstream);
+        if (!upstream.state.suspected) {
+            onFirstLoop(upstream, (group, copy) -> group.balancer.reachability.suspect(group, copy));
+        }
+    }
+
+    void takeOut(Upstream upstream) {
+        upstream.state.unreachable = true;
+        onLoops(balancer.loops.all, upstream, (_, copy) -> copy.notifyUnreachable());
     }
 
     /** Whether traffic need not wait for a target, because another one is reachable and has not been tried. */
     boolean hasAlternative(Upstream current, List<Upstream> tried) {
         return actsEarly
                 && eligibleTargets().stream()
-                        .anyMatch(each -> !each.equals(current) && !each.unreachable && !tried.contains(each));
+                        .anyMatch(each -> !each.equals(current) && !each.state.unreachable && !tried.contains(each));
     }
 
     /** Picks a target that has not been tried, by the client's token or address if the group is sticky. */
     @Nullable Upstream pick(List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
         Predicate<Upstream> untried = each -> !tried.contains(each);
-        Predicate<Upstream> preferred =
-                each -> !each.unreachable && !tried.contains(each) && (endpoint == null || !endpoint.isEjected(each));
+        Predicate<Upstream> preferred = each ->
+                !each.state.unreachable && !tried.contains(each) && (endpoint == null || !endpoint.isEjected(each));
         Upstream chosen = pick(preferred, tried.isEmpty(), stickyToken, clientAddress);
         return chosen != null ? chosen : pick(untried, tried.isEmpty(), stickyToken, clientAddress);
     }
@@ -274,12 +299,26 @@ final class TargetGroup {
         }
         ThreadLocalRandom random = ThreadLocalRandom.current();
         // A retry takes no turn, or a target that refuses would be first for every request.
-        LongSupplier turns = firstAttempt ? () -> turn++ : new AtomicLong(random.nextInt())::incrementAndGet;
+        LongSupplier turns = firstAttempt ? nextTurns() : new AtomicLong(random.nextInt())::incrementAndGet;
         Upstream chosen = choice.pick(eligible.all(choice), usable, turns, now, random);
         if (extend && chosen != null) {
             extendedTurns.begin(chosen, eligibleCount());
         }
         return chosen;
+    }
+
+    /** Consecutive positions, although other loops take turns meanwhile, so that a search sees each target. */
+    private LongSupplier nextTurns() {
+        return new LongSupplier() {
+            private long position = -1;
+
+            @Override
+            public long getAsLong() {
+                long taken = turn.getAndIncrement();
+                position = position < 0 ? taken : position + 1;
+                return position;
+            }
+        };
     }
 
     /** The type of stickiness; empty for none. */
@@ -305,44 +344,27 @@ final class TargetGroup {
         return config.protocol() == Protocol.HTTP || config.protocol() == Protocol.HTTPS;
     }
 
-    private void scheduleCheck(Upstream upstream, long delayMillis) {
-        checkTimers.put(upstream, balancer.after(delayMillis, timer -> {
-            long started = Balancer.nowMillis();
-            HealthProbe.run(balancer, this, upstream).onSuccess(result -> {
-                if (timer.equals(checkTimers.get(upstream))) {
-                    scheduleCheck(
-                            upstream, started + 1000L * config.healthCheck().intervalSeconds() - Balancer.nowMillis());
-                    onCheck(upstream, result);
-                }
-            });
-        }));
-    }
-
-    private void stopChecks(Upstream upstream) {
-        Long timer = checkTimers.remove(upstream);
-        if (timer != null) {
-            balancer.environment.host().cancelTimer(timer);
-        }
-    }
-
-    private void onCheck(Upstream upstream, CheckResult result) {
-        if (upstream.healthy() && result.equals(CheckResult.TIMEOUT)) {
-            suspect(upstream);
-        }
-        setHealth(upstream, upstream.health.after(result, config.healthCheck()));
-    }
-
-    private void setHealth(Upstream upstream, HealthState health) {
-        boolean wasHealthy = upstream.healthy();
-        CheckResult before = upstream.health.verdict();
-        upstream.health = health;
+    /** Takes the result of a check, on the first loop. A new verdict is reported once all loops act on it. */
+    void setHealth(Upstream upstream, HealthState health) {
         CheckResult verdict = health.verdict();
-        if (verdict == null || verdict.equals(before)) {
+        if (verdict == null || verdict.equals(upstream.health.verdict())) {
+            upstream.health = health;
             return;
         }
         upstream.hasPassed |= verdict.passed();
-        String key = upstream.target.key();
-        balancer.report(key, new TargetReport(key, verdict.passed(), verdict.reason(), verdict.description()));
+        onLoops(balancer.loops.all, upstream, (group, copy) -> group.applyVerdict(copy, health))
+                .onSuccess(_ -> {
+                    if (!upstream.isRemoved() && !upstream.draining() && verdict.equals(upstream.health.verdict())) {
+                        String key = upstream.target.key();
+                        balancer.report(
+                                key, new TargetReport(key, verdict.passed(), verdict.reason(), verdict.description()));
+                    }
+                });
+    }
+
+    private void applyVerdict(Upstream upstream, HealthState health) {
+        boolean wasHealthy = upstream.healthy();
+        upstream.health = health;
         startSlowly(upstream, wasHealthy);
         eligible.update(upstream);
         updateCold();

@@ -24,29 +24,20 @@ final class TcpFrontend implements Frontend {
     private final Network front;
     private final @Nullable ListenerTls tls;
     private final NetServer server;
-    private final ListeningSocket socket = new ListeningSocket();
+    private final ListeningSocket socket;
     private Listener listener;
 
-    TcpFrontend(Balancer balancer, Network front, Listener listener) {
+    TcpFrontend(Balancer balancer, Network front, BoundListener bound, Listener listener) {
         this.balancer = balancer;
         this.front = front;
         this.listener = listener;
-        tls = listener.protocol() == Protocol.TLS ? new ListenerTls(listener, alpn(listener)) : null;
+        socket = bound.socket;
+        tls = bound.tls;
         var options = new NetServerOptions();
         if (tls != null) {
             tls.install(options);
         }
         server = front.call(vertx -> vertx.createNetServer(options));
-    }
-
-    private static List<String> alpn(Listener listener) {
-        return switch (listener.alpn().isEmpty() ? "None" : listener.alpn().getFirst()) {
-            case "HTTP1Only" -> List.of("http/1.1", "http/1.0");
-            case "HTTP2Only" -> List.of("h2");
-            case "HTTP2Optional" -> List.of("http/1.1", "http/1.0", "h2");
-            case "HTTP2Preferred" -> List.of("h2", "http/1.1", "http/1.0");
-            default -> List.of();
-        };
     }
 
     @Override
@@ -60,9 +51,6 @@ final class TcpFrontend implements Frontend {
     @Override
     public void update(Listener wanted, Attributes balancerAttributes) {
         listener = wanted;
-        if (tls != null) {
-            tls.update(wanted, alpn(wanted));
-        }
     }
 
     @Override
@@ -124,7 +112,7 @@ final class TcpFrontend implements Frontend {
                 .andThen(result -> group.observe(target, result.succeeded()))
                 .onComplete(
                         connected -> {
-                            target.heardMillis = Balancer.nowMillis();
+                            target.state.heard(Balancer.nowMillis());
                             tunnel.attach(Sockets.channel(connected));
                         },
                         _ -> {

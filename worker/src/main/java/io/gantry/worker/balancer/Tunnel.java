@@ -45,7 +45,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         this.group = group;
         this.idleMillis = idleMillis;
         this.halfClose = halfClose;
-        balancer.timed.add(this);
+        balancer.track(this);
     }
 
     /** Lets TCP keepalive probes from either side restart the idle timeout. */
@@ -121,7 +121,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
 
     private void finish() {
         finished = true;
-        balancer.timed.remove(this);
+        balancer.untrack(this);
         use(null);
     }
 

@@ -99,7 +99,7 @@ final class UdpFrontend implements Frontend {
         var flow = new Flow(client, group, target, header);
         flows.put(client, flow);
         group.traffic().increment(Counter.NEW_CONNECTIONS);
-        balancer.timed.add(flow);
+        balancer.track(flow);
         target.acquire(flow);
         flow.bound.onComplete(bound -> bound.handler(flow::toClient), _ -> flow.abort());
         return flow;
@@ -160,7 +160,7 @@ final class UdpFrontend implements Frontend {
         @Override
         public void abort() {
             flows.remove(client, this);
-            balancer.timed.remove(this);
+            balancer.untrack(this);
             target.release(this);
             outbound.close();
         }

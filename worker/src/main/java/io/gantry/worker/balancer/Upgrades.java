@@ -39,7 +39,7 @@ final class Upgrades {
                 frontend.balancer, group, () -> frontend.settings().idleMillis(), !front.isSsl() && !back.isSsl());
         tunnel.use(target);
         tunnel.attach(Sockets.channel(back), "codec");
-        frontend.balancer.timed.remove(exchange.client);
+        frontend.balancer.untrack(exchange.client);
         exchange.finish();
         var _ = Sockets.writeHead(front, 101, exchange.response.headers())
                 .addListener(_ -> tunnel.attach(Sockets.channel(front), "httpEncoder", "httpDecoder"));

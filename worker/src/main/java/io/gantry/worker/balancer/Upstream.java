@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One registered target: its health, its pooled connections and the traffic under way. */
+/** One registered target, as one event loop sees it: its health, its pooled connections and the traffic under way. */
 final class Upstream implements TargetChoice.Candidate {
     /** A request, connection or flow that uses a target. */
     interface User {
@@ -28,7 +28,11 @@ final class Upstream implements TargetChoice.Candidate {
         default void targetUnreachable() {}
     }
 
+    /** Of all loops together. */
+    private static final int MAX_HTTP1_CONNECTIONS = 16_384;
+
     final Network network;
+    final TargetState state;
     final int connectTimeoutMillis;
     Target target;
     HealthState health = HealthState.INITIAL;
@@ -37,15 +41,9 @@ final class Upstream implements TargetChoice.Candidate {
     /** Whether its health checks have ever found it healthy. */
     boolean hasPassed;
 
-    /** When it last responded or accepted a connection. */
-    long heardMillis;
-
-    /** Whether {@link Reachability} is checking it. */
-    boolean suspected;
-
-    boolean unreachable;
     private @Nullable Runnable onIdle;
     private final String token;
+    private final int maxConnections;
     private final boolean tls;
     private final boolean http2;
     private final Set<User> users = new HashSet<>();
@@ -54,9 +52,11 @@ final class Upstream implements TargetChoice.Candidate {
     private @Nullable HttpClientAgent http2Pool;
     private boolean removed;
 
-    Upstream(Target target, TargetGroupConfig group, Network network) {
+    Upstream(Target target, TargetState state, TargetGroupConfig group, Balancer balancer) {
+        this.state = state;
         this.target = target;
-        this.network = network;
+        network = target.inVpc() ? balancer.vpc : balancer.host;
+        maxConnections = MAX_HTTP1_CONNECTIONS / balancer.loops.all.size();
         connectTimeoutMillis = group.attributes().containsKey(ServiceConnectAttributes.DISCOVERY_NAME)
                 ? ServiceConnectGroup.CONNECT_TIMEOUT_MILLIS
                 : Network.CONNECT_TIMEOUT_MILLIS;
@@ -82,7 +82,7 @@ final class Upstream implements TargetChoice.Candidate {
             });
         }
         if (http1Pool == null) {
-            http1Pool = new Http1Pool(() -> client().connect(network, target.address(), target.port()));
+            http1Pool = new Http1Pool(maxConnections, () -> client().connect(network, target.address(), target.port()));
         }
         return http1Pool.request(method, Uris.forUtf8Encoder(uri), fresh);
     }
@@ -92,18 +92,22 @@ final class Upstream implements TargetChoice.Candidate {
     }
 
     void acquire(User user) {
-        users.add(user);
+        if (users.add(user)) {
+            state.outstanding.incrementAndGet();
+        }
     }
 
     void release(User user) {
-        users.remove(user);
+        if (users.remove(user)) {
+            state.outstanding.decrementAndGet();
+        }
         closeIfUnused();
         if (onIdle != null) {
             whenIdle(onIdle);
         }
     }
 
-    /** Runs an action once, as soon as the target has no user. */
+    /** Runs an action once, as soon as the target has no user on this loop. */
     void whenIdle(Runnable action) {
         onIdle = users.isEmpty() ? null : action;
         if (users.isEmpty()) {
@@ -111,8 +115,7 @@ final class Upstream implements TargetChoice.Candidate {
         }
     }
 
-    void takeOut() {
-        unreachable = true;
+    void notifyUnreachable() {
         List.copyOf(users).forEach(User::targetUnreachable);
     }
 
@@ -127,12 +130,14 @@ final class Upstream implements TargetChoice.Candidate {
         List.copyOf(users).forEach(User::abort);
     }
 
-    private void closeIfUnused() {
-        if (!removed || !users.isEmpty()) {
+    /** Closes the pool of a target that gets no new traffic and has none left. */
+    void closeIfUnused() {
+        if (!(removed || draining()) || !users.isEmpty()) {
             return;
         }
         if (http1Pool != null) {
             http1Pool.close();
+            http1Pool = null;
         }
         if (http2Pool != null) {
             http2Pool.close();
@@ -166,6 +171,11 @@ final class Upstream implements TargetChoice.Candidate {
 
     @Override
     public int outstanding() {
+        return state.outstanding.get();
+    }
+
+    /** The traffic of this loop alone. */
+    int inFlight() {
         return users.size();
     }
 

@@ -1,6 +1,7 @@
 /**
  * Serves the listeners of one load balancer and checks its targets. The entry type is
- * {@link io.gantry.worker.balancer.BalancerServer}; all state of a balancer is confined to one event loop.
+ * {@link io.gantry.worker.balancer.BalancerServer}; state is confined to one of its
+ * {@link io.gantry.worker.balancer.EventLoops}, unless its comment says otherwise.
  *
  * <p>Load balancer attributes in effect: {@code idle_timeout.timeout_seconds}, {@code client_keep_alive.seconds},
  * {@code routing.http2.enabled}, {@code routing.http.preserve_host_header.enabled},

@@ -1,6 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
+import io.gantry.common.acs.AcsMessage.GantryIdleTaskMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.patch.KeyedList;
@@ -47,6 +48,7 @@ public final class BalancerHost implements AutoCloseable {
     private final Consumer<GantryTrafficMessage> traffic;
     private final BooleanSupplier connected;
     private final SpoolShipper accessLogs;
+    private final DrainingTasks draining;
     private final SuccessorDelay successorDelay = new SuccessorDelay(System.nanoTime());
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
@@ -72,6 +74,7 @@ public final class BalancerHost implements AutoCloseable {
             VpcNetworks networks,
             Consumer<GantryBalancerMessage> reports,
             Consumer<GantryTrafficMessage> traffic,
+            Consumer<GantryIdleTaskMessage> idleTasks,
             BooleanSupplier connected,
             SpoolShipper accessLogs) {
         this(
@@ -81,6 +84,7 @@ public final class BalancerHost implements AutoCloseable {
                 networks,
                 reports,
                 traffic,
+                idleTasks,
                 connected,
                 accessLogs);
     }
@@ -90,6 +94,7 @@ public final class BalancerHost implements AutoCloseable {
             VpcNetworks networks,
             Consumer<GantryBalancerMessage> reports,
             Consumer<GantryTrafficMessage> traffic,
+            Consumer<GantryIdleTaskMessage> idleTasks,
             BooleanSupplier connected,
             SpoolShipper accessLogs) {
         this.accessLogs = accessLogs;
@@ -100,6 +105,7 @@ public final class BalancerHost implements AutoCloseable {
         this.reports = reports;
         this.traffic = traffic;
         this.connected = connected;
+        draining = new DrainingTasks(networks.serviceConnect().directory(), loop, idleTasks);
         loop.run(this::startPolling);
     }
 
@@ -155,6 +161,7 @@ public final class BalancerHost implements AutoCloseable {
             pending.compareAndSet(null, message);
             loop.after(RETRY, this::reconcile);
         }
+        draining.update(message.serviceConnect());
         balancerNodes = message.balancers();
         wiringErrors = errors;
         // Each new session starts with a message, and knows no report yet.

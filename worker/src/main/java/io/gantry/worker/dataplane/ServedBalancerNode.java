@@ -284,6 +284,7 @@ final class ServedBalancerNode implements AutoCloseable {
             var environment = new BalancerServer.Environment(
                     host,
                     vertx,
+                    BalancerServer.MAX_EVENT_LOOPS,
                     wired.node().address(),
                     port -> localPorts.getOrDefault(port, port),
                     port -> sparePorts.getOrDefault(port, 0),

@@ -68,7 +68,7 @@ final class ServedClient implements AutoCloseable {
 
     private BalancerServer server(String address) {
         return new BalancerServer(
-                new BalancerServer.Environment(vertx, vpc, address, port -> port, (_, _, _) -> true, _ -> {}));
+                new BalancerServer.Environment(vertx, vpc, 1, address, port -> port, (_, _, _) -> true, _ -> {}));
     }
 
     void reconcile(List<Endpoint> endpoints, Role role) throws IOException, TimeoutException {

@@ -1,6 +1,7 @@
 package io.gantry.worker.linux;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 /** Reads the kernel's lists of sockets in {@code /proc}. */
 public final class SocketTable {
     private static final String TCP_LISTENING = "0A";
+    /** The others are FIN_WAIT2 and TIME_WAIT. */
+    private static final Set<String> TCP_WITHOUT_OUTPUT = Set.of(TCP_LISTENING, "05", "06");
+
     private static final String UDP_UNCONNECTED = "07";
 
     /**
@@ -74,6 +78,24 @@ public final class SocketTable {
             }
         }
         return servers;
+    }
+
+    /** Whether a TCP connection on one of these local ports may still carry a response, in this thread's namespace. */
+    public static boolean hasConnection(List<Integer> ports) {
+        for (String name : List.of("tcp", "tcp6")) {
+            try (Stream<String> lines = Files.lines(Path.of("/proc/thread-self/net", name))) {
+                if (lines.skip(1)
+                        .map(Row::parse)
+                        .anyMatch(row -> ports.contains(row.port()) && !TCP_WITHOUT_OUTPUT.contains(row.state()))) {
+                    return true;
+                }
+            } catch (NoSuchFileException withoutIpv6) {
+                // Then there is no such socket.
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+        return false;
     }
 
     /** The targets of a process's file descriptors. */

@@ -49,6 +49,7 @@ final class AcsChannel implements Link.Handler {
 
     private Timers.@Nullable Timer retry;
     private NetworkPatchReceiver networks;
+    private AcsMessage.@Nullable GantryNetworkMessage lastNetworks;
     private BalancerReportSender balancers = new BalancerReportSender(this::send);
     private boolean connectedOnce;
     private boolean outdatedNodeReported;
@@ -63,12 +64,17 @@ final class AcsChannel implements Link.Handler {
     }
 
     private NetworkPatchReceiver newNetworkReceiver() {
-        return new NetworkPatchReceiver(state -> parts.tasks().updateNetworks(state), request -> {
+        return new NetworkPatchReceiver(this::updateNetworks, request -> {
             log.atWarn()
                     .addKeyValue("number", request.number())
                     .log("a patch of the networks does not fit, asking for the whole state");
             send(request);
         });
+    }
+
+    private void updateNetworks(AcsMessage.GantryNetworkMessage state) {
+        lastNetworks = state;
+        parts.tasks().updateNetworks(state);
     }
 
     void sendDeletionsTo(Consumer<List<FileSystemKey>> receiver) {
@@ -128,6 +134,10 @@ final class AcsChannel implements Link.Handler {
         balancers = new BalancerReportSender(this::send);
         open = true;
         log.atInfo().addKeyValue("address", String.valueOf(link.uri())).log("connected");
+        var offer = lastNetworks == null ? null : networks.resume(lastNetworks);
+        if (offer != null && !offer.buckets().isEmpty()) {
+            send(offer);
+        }
         send(new AcsMessage.GantryInventoryMessage(parts.tasks().known()));
     }
 
@@ -205,9 +215,11 @@ final class AcsChannel implements Link.Handler {
                     AcsMessage.NackRequest _,
                     AcsMessage.IAMRoleCredentialsAckRequest _,
                     AcsMessage.GantryInventoryMessage _,
+                    AcsMessage.GantryIdleTaskMessage _,
                     AcsMessage.GantryBalancerMessage _,
                     AcsMessage.GantryBalancerPatchMessage _,
                     AcsMessage.GantryNetworkResetRequest _,
+                    AcsMessage.GantryNetworkResumeRequest _,
                     AcsMessage.GantryVolumeStatusMessage _,
                     AcsMessage.GantryFaultStatusMessage _,
                     AcsMessage.GantryPrefetchStatusMessage _,

@@ -270,6 +270,11 @@ public final class ControlPlaneSession {
         acs.send(status);
     }
 
+    /** Says that a draining task is idle, if there is a connection. */
+    public void report(AcsMessage.GantryIdleTaskMessage idle) {
+        acs.send(idle);
+    }
+
     /** Sends the directories of file systems, if there is a connection. */
     public void report(AcsMessage.GantryFileSystemListMessage directories) {
         acs.send(directories);

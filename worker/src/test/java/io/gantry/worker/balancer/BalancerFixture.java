@@ -11,6 +11,7 @@ import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetGroupConfig.HealthCheck;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -33,7 +34,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +48,7 @@ import java.util.function.Supplier;
 final class BalancerFixture implements AutoCloseable {
     static final String LOOPBACK = "127.0.0.1";
     static final int LISTENER_PORT = 80;
+    static final int EVENT_LOOPS = 3;
 
     final int port = TestPorts.reserve();
     final Vertx peers = vertx();
@@ -52,13 +56,14 @@ final class BalancerFixture implements AutoCloseable {
     final Map<String, String> attributes = new HashMap<>();
     final Map<String, String> listenerAttributes = new HashMap<>();
     volatile boolean admitted = true;
-    private final Vertx host = vertx();
+    private final Vertx host = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS));
     private final Vertx vpc = vertx();
     private final List<Throwable> uncaught = new CopyOnWriteArrayList<>();
     private final BlockingQueue<List<TargetReport>> reports = new LinkedBlockingQueue<>();
     private final BalancerServer server = new BalancerServer(new BalancerServer.Environment(
             host.exceptionHandler(uncaught::add),
             vpc.exceptionHandler(uncaught::add),
+            BalancerServer.MAX_EVENT_LOOPS,
             LOOPBACK,
             _ -> port,
             (_, _, _) -> admitted,
@@ -137,6 +142,19 @@ final class BalancerFixture implements AutoCloseable {
         var lines = new LinkedBlockingQueue<String>();
         server.logTo(new AccessLog(arn, lines::add));
         return lines;
+    }
+
+    /** The names of the threads that have finished requests. */
+    Set<String> servingThreads() {
+        Set<String> threads = ConcurrentHashMap.newKeySet();
+        server.logTo(new AccessLog(
+                "arn:aws:elasticloadbalancing:r:1:loadbalancer/app/b/1",
+                _ -> threads.add(Thread.currentThread().getName())));
+        return threads;
+    }
+
+    List<TrafficCounts> takeTraffic() {
+        return await(server.takeTraffic("node"));
     }
 
     void stopListening() {

@@ -6,6 +6,7 @@ import static io.gantry.worker.balancer.BalancerFixture.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.AppProtocol;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
@@ -15,6 +16,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.OutlierState;
+import io.gantry.worker.linux.SocketTable;
 import io.gantry.worker.serviceconnect.EgressConfig;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpClientOptions;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.Test;
 final class ServiceConnectProxyTest {
     private final BalancerFixture fixture = new BalancerFixture();
     private final BalancerServer proxy = new BalancerServer(new BalancerServer.Environment(
-            fixture.peers, fixture.peers, LOOPBACK, _ -> fixture.port, (_, _, _) -> true, _ -> {}));
+            fixture.peers, fixture.peers, 1, LOOPBACK, _ -> fixture.port, (_, _, _) -> true, _ -> {}));
     private Settings settings = settings(AppProtocol.HTTP, 15);
 
     @AfterEach
@@ -181,8 +183,10 @@ final class ServiceConnectProxyTest {
 
         serve(BalancerFixture.draining(old), fixture.named("new"));
         assertThat(bodies(4)).containsOnly("new");
+        assertThat(SocketTable.hasConnection(List.of(old.port()))).isTrue();
         held.response().end("old");
         assertThat(await(slow).body()).isEqualTo("old");
+        Await.THREADS.until("the connection's end", () -> !SocketTable.hasConnection(List.of(old.port())));
     }
 
     @Test

@@ -110,6 +110,7 @@ final class ReplacementTest {
                 networks,
                 _ -> {},
                 _ -> {},
+                _ -> {},
                 () -> connected,
                 new SpoolShipper(new LogsClient(null, List.of()), () -> null));
         host.restore(Set.of());

@@ -3,6 +3,7 @@ package io.gantry.worker.balancer.core;
 import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.common.traffic.TrafficCounts.Latency;
+import java.util.Arrays;
 import java.util.TreeMap;
 
 /** Counts the traffic of one interval without allocating. Used by one thread. */
@@ -55,6 +56,16 @@ public final class TrafficCounter {
             case 504 -> increment(Counter.PROXY_504);
             default -> {}
         }
+    }
+
+    /** Adds another thread's counts of the same interval, and returns this counter. */
+    public TrafficCounter addAll(TrafficCounter other) {
+        Arrays.setAll(counters, i -> counters[i] + other.counters[i]);
+        Arrays.setAll(buckets, i -> buckets[i] + other.buckets[i]);
+        sumMicros += other.sumMicros;
+        minMicros = Math.min(minMicros, other.minMicros);
+        maxMicros = Math.max(maxMicros, other.maxMicros);
+        return this;
     }
 
     public TrafficCounts counts(String source, String target) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,11 @@ public final class NetworkRenderer {
     /** The patch to a message of the latest {@link #render}. */
     MergePatch patch(@Nullable GantryNetworkMessage sent, GantryNetworkMessage desired) {
         return patches.between(sent, desired);
+    }
+
+    /** The same for a worker that has these buckets, and no state of this session. */
+    MergePatch resume(Set<Long> buckets, GantryNetworkMessage desired) {
+        return patches.resuming(buckets, desired);
     }
 
     @SuppressWarnings("ReferenceEquality") // A state has no other equality.

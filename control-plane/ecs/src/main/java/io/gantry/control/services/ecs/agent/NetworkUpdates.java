@@ -9,6 +9,7 @@ import io.gantry.common.patch.MergePatch;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a worker the changes of its desired networks, as patches. */
@@ -19,6 +20,9 @@ final class NetworkUpdates {
     private final NetworkRenderer renderer;
     private final Outbound agent;
     private @Nullable GantryNetworkMessage sent;
+    /** The buckets that the worker has for the next whole state; null until it has said that. */
+    private @Nullable Set<Long> held;
+
     private long digest;
     private long number;
     private long resetNumber;
@@ -46,9 +50,24 @@ final class NetworkUpdates {
         if (!allowLarge && rows(desired) - (sent == null ? 0 : rows(sent)) > MAX_PROMPT_ROWS) {
             return false;
         }
-        sendPatch(renderer.patch(sent, desired), root.sequence());
+        sendPatch(
+                sent == null && held != null ? renderer.resume(held, desired) : renderer.patch(sent, desired),
+                root.sequence());
+        held = Set.of();
         sent = desired;
         return true;
+    }
+
+    /** Whether a large state would be sent before the worker has said which parts of it it has. */
+    boolean awaitsOffer() {
+        return held == null;
+    }
+
+    /** Takes the buckets that the worker has, unless it has named them or got a state. */
+    void offered(List<Long> buckets) {
+        if (held == null) {
+            held = Set.copyOf(buckets);
+        }
     }
 
     private void sendPatch(MergePatch patch, long sequence) {

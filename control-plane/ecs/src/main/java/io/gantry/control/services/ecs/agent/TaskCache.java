@@ -15,6 +15,7 @@ import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcNetworks;
 import io.gantry.control.services.ecs.core.connect.BridgeTasks;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces.Scope;
@@ -65,6 +66,12 @@ final class TaskCache {
                 services.add(task.service());
             }
         });
+        change.after()
+                .get(IdleServer.TABLE)
+                .forEachChange(
+                        change.before().get(IdleServer.TABLE),
+                        (id, _) ->
+                                Stream.ofNullable(after.tasks().get(id)).forEach(task -> hosted.remove(task.worker())));
         after.workers().forEachChange(before.workers(), (id, _) -> hosted.remove(id));
         for (TaskInterface eni : VpcNetworks.changedInterfaces(change.before(), change.after())) {
             Task task = ownerOf(after, eni.owner());

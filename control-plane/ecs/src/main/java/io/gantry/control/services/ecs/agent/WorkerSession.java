@@ -11,12 +11,16 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.command.EndServiceConnectDrain;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.reconcile.Suspicions;
 import io.gantry.control.services.ecs.core.schedule.StandbyWorkers;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -296,7 +300,9 @@ public final class WorkerSession {
         }
         // Before the payloads, so that a task's rules are in place when it starts.
         if (!networks.send(root, states, row, allowLarge)) {
-            context.transfers().add(this);
+            if (!networks.awaitsOffer()) {
+                context.transfers().add(this);
+            }
             return;
         }
 
@@ -358,13 +364,18 @@ public final class WorkerSession {
         resetSilence();
         switch (message) {
             case TaskStopVerificationMessage question -> inventory.verifyStops(question);
-            case GantryInventoryMessage report -> inventory.reconcile(report);
+            case GantryInventoryMessage report -> {
+                inventory.reconcile(report);
+                networksOffered(List.of());
+            }
+            case AcsMessage.GantryNetworkResumeRequest(var buckets) -> networksOffered(buckets);
             case AcsMessage.GantryBalancerMessage status -> balancers.received(status);
             case AcsMessage.GantryBalancerPatchMessage patch -> balancers.received(patch);
             case AcsMessage.GantryNetworkResetRequest(long rejected) -> {
                 networks.reset(rejected);
                 reconcile();
             }
+            case AcsMessage.GantryIdleTaskMessage(var task) -> endDrain(TaskId.find(task));
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
             case AcsMessage.GantryFileSystemListMessage(var directories) ->
                 context.unknownFileSystems()
@@ -378,6 +389,23 @@ public final class WorkerSession {
                 // payload with a bad task is never acknowledged; that task is reported as stopped
                 // instead.
             }
+        }
+    }
+
+    /** The worker repeats its report until the drain has ended. */
+    private void endDrain(@Nullable TaskId id) {
+        WorkerStates states = states();
+        Task task = id == null ? null : states.find(id);
+        if (task != null && task.worker().equals(worker) && IdleServer.mayStop(states.stateOf(task.id()), task)) {
+            var _ = states.log(context.commands(), states.stateOf(task.id()))
+                    .submit(new EndServiceConnectDrain(task.id()));
+        }
+    }
+
+    private void networksOffered(List<Long> buckets) {
+        if (networks.awaitsOffer()) {
+            networks.offered(buckets);
+            reconcile();
         }
     }
 

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.AcsMessage.GantryInventoryMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkPatchMessage;
 import io.gantry.common.acs.AcsTask;
@@ -92,11 +93,22 @@ final class FakeNetworkWorker {
     void connect(Sessions sessions) {
         var connected = (EcsReply.Connected)
                 node.submit(new InstanceCommand.ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
-        session = sessions.open(id, connected.session(), new Socket());
+        var socket = new Socket();
+        var offer = networks == null ? null : socket.receiver.resume(networks);
+        session = sessions.open(id, connected.session(), socket);
+        if (offer != null && !offer.buckets().isEmpty()) {
+            session.received(AcsCodec.decode(AcsCodec.encode(offer)));
+        }
+        session.received(new GantryInventoryMessage(running.stream()
+                .map(arn -> new GantryInventoryMessage.KnownTask(arn, AcsTask.RUNNING, null))
+                .toList()));
     }
 
     private void run(AcsTask task) {
         boolean stop = task.desiredStatus().equals("STOPPED");
+        if (stop) {
+            running.remove(task.arn());
+        }
         if (stop || running.add(task.arn())) {
             node.submit(new TaskCommand.ObserveTasks(List.of(new TaskCommand.Observation(
                     WorkerSession.taskId(task.arn()),

@@ -415,4 +415,28 @@ final class NetworkUpdatesTest {
         assertThat(workers).allMatch(worker -> worker.networks.sequence() == first);
         assertThat(node.log.state().sequence()).isGreaterThan(first);
     }
+
+    @Test
+    void aWorkerThatReconnectsToAnotherNodeGetsLittleMoreThanWhatHasChanged() {
+        ecs.updateService(r -> r.service("peer").desiredCount(600));
+        pass(120_000);
+        FakeNetworkWorker worker = workers.getFirst();
+        worker.networks = null;
+        worker.receivedChars = 0;
+        worker.connect(nodes.getFirst());
+        pass(1);
+        long whole = worker.receivedChars;
+
+        worker.writable = false;
+        ecs.updateService(r -> r.service("peer").desiredCount(606));
+        pass(1_000);
+        worker.writable = true;
+        worker.receivedChars = 0;
+        worker.connect(nodes.getLast());
+        pass(1);
+        assertThat(worker.receivedChars).isLessThan(whole / 4);
+        pass(10_000);
+        assertCurrent(worker, "after it has resumed");
+        assertThat(worker.resetRequests).isZero();
+    }
 }

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
@@ -14,6 +15,8 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.agent.AgentPayloads;
+import io.gantry.control.services.ecs.core.command.EndServiceConnectDrain;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import java.time.Duration;
@@ -318,6 +321,41 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertThat(rendered().getFirst().clients()).hasSize(3);
         pass(2);
         assertThat(describe(task).lastStatus()).isEqualTo("STOPPED");
+    }
+
+    @Test
+    void anIdleTaskStopsBeforeItsDrainHasRunOut() {
+        create("web", serving(_ -> {}));
+        pass(60);
+        Task task = tasks().getFirst();
+        var idle = new EndServiceConnectDrain(TaskId.parse(id(task.taskArn())));
+        fixture.submit(idle);
+        ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
+        pass(3);
+        assertThat(describe(task).lastStatus()).isEqualTo("DEACTIVATING");
+        assertThat(rendered().getFirst().clients())
+                .filteredOn(client -> !client.drainingPorts().isEmpty())
+                .extracting(client -> client.task())
+                .containsExactly(id(task.taskArn()));
+
+        fixture.submit(idle);
+        pass(1);
+        assertThat(describe(task).lastStatus()).isEqualTo("STOPPED");
+        pass(20);
+        assertThat(fixture.log.state().get(IdleServer.TABLE).size()).isZero();
+    }
+
+    @Test
+    void anIdleTaskKeepsItsTimerWhileAWorkerMayNotKnowThatItLeaves() {
+        create("web", serving(_ -> {}));
+        pass(60);
+        Task task = tasks().getFirst();
+        ecs.stopTask(r -> r.cluster("demo").task(task.taskArn()));
+        fixture.disconnect(task.containerInstanceArn());
+        fixture.submit(new EndServiceConnectDrain(TaskId.parse(id(task.taskArn()))));
+
+        assertThat(describe(task).lastStatus()).isEqualTo("DEACTIVATING");
+        assertThat(fixture.log.state().get(IdleServer.TABLE).size()).isZero();
     }
 
     @Test

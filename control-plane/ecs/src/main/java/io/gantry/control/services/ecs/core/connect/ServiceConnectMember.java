@@ -5,7 +5,9 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,13 @@ public record ServiceConnectMember(ServiceKey service, List<Revision> revisions,
             @Nullable Weights weights,
             List<Instance> instances) {
 
+        /** How much longer the timer keeps one of its tasks running that should stop. */
+        public long drainLeftMillis(Task task, @Nullable Service service, long nowMillis) {
+            return task.last() == Task.Status.RUNNING && service != null && service.active()
+                    ? task.times().stoppingAt() + drainMillis() - nowMillis
+                    : 0;
+        }
+
         /** How long a task keeps running after it has left the endpoints; 0 if it is in none. */
         public long drainMillis() {
             return ports.stream()
@@ -79,6 +88,13 @@ public record ServiceConnectMember(ServiceKey service, List<Revision> revisions,
                 .filter(each -> each.number() == number)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Null unless the task uses Service Connect. */
+    public static @Nullable Revision revisionOf(View view, Task task) {
+        ServiceKey service = task.service();
+        ServiceConnectMember member = service == null ? null : view.get(TABLE, service);
+        return member == null ? null : member.revision(task.deployment());
     }
 
     /** The ports of all its revisions in a namespace. */

@@ -18,7 +18,6 @@ import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Revision;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Weights;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ public final class ServiceConnectNamespaces {
     }
 
     public static boolean changed(State before, State after) {
-        return after.differsFrom(before, ServiceConnectMember.TABLE);
+        return after.differsFrom(before, ServiceConnectMember.TABLE) || after.differsFrom(before, IdleServer.TABLE);
     }
 
     /** Whether a member's change can affect {@link #clients} whose tasks have not changed. */
@@ -98,31 +97,27 @@ public final class ServiceConnectNamespaces {
         boolean callsFromHost =
                 !foreign && row != null && row.attributes().containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
         state.aliveOn(worker).forEach(task -> {
-            Revision revision = revision(task);
+            Revision revision = ServiceConnectMember.revisionOf(state.state(), task);
             if (revision == null) {
                 return;
             }
             String id = task.id().toString();
             String namespace = revision.namespaceId();
+            List<Integer> draining = IdleServer.drainingPorts(state, task, revision);
             TaskInterface eni = TaskInterfaces.of(state.state(), id);
             if (BridgeTasks.includes(task)) {
                 var scope = new Scope(namespace, eni == null ? "" : eni.vpcId(), null, callsFromHost);
-                clients.computeIfAbsent(scope, _ -> new ArrayList<>()).add(new Client(id, "", List.of(), foreign));
+                clients.computeIfAbsent(scope, _ -> new ArrayList<>())
+                        .add(new Client(id, "", List.of(), foreign, draining));
             } else if (eni != null) {
                 var scope = new Scope(
                         namespace, eni.vpcId(), hasHostPorts.test(namespace) ? eni.groups() : null, callsFromHost);
                 clients.computeIfAbsent(scope, _ -> new ArrayList<>())
-                        .add(new Client(id, eni.privateIp(), ingress(revision), foreign));
+                        .add(new Client(id, eni.privateIp(), ingress(revision), foreign, draining));
             }
         });
         clients.replaceAll((_, each) -> KeyedList.of(each, Client::task));
         return clients;
-    }
-
-    private @Nullable Revision revision(Task task) {
-        ServiceKey service = task.service();
-        ServiceConnectMember member = service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
-        return member == null ? null : member.revision(task.deployment());
     }
 
     private static List<Ingress> ingress(Revision revision) {

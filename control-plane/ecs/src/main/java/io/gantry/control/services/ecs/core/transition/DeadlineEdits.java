@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.state.AlarmWatch;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.HostGrants;
@@ -62,7 +63,10 @@ final class DeadlineEdits {
             case FORGET_DAEMON_DEPLOYMENT -> edit.managed().forget(ManagedDeployment.Key.parse(subject));
 
             case END_DEREGISTRATION -> new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));
-            case END_SERVICE_CONNECT_DRAIN -> edit.targets().refresh(TaskId.parse(subject));
+            case END_SERVICE_CONNECT_DRAIN -> {
+                edit.tx.remove(IdleServer.TABLE, TaskId.parse(subject));
+                edit.targets().refresh(TaskId.parse(subject));
+            }
             case STOP_PENDING_TASKS -> new ImpairmentEdits(edit).stopPending(WorkerId.parse(subject));
             case END_EXCLUSION -> new LaunchFailureEdits(edit).readmit(WorkerId.parse(subject));
             case FORGET_LAUNCH_FAILURES -> new LaunchFailureEdits(edit).forget(subject);

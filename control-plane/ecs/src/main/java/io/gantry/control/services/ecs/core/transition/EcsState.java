@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.command.DaemonCommand;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
+import io.gantry.control.services.ecs.core.command.EndServiceConnectDrain;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.PutExpressIngress;
 import io.gantry.control.services.ecs.core.command.RecordHostAccess;
@@ -18,6 +19,7 @@ import io.gantry.control.services.ecs.core.command.ResumeStarts;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.SuspectWorker;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -45,6 +47,12 @@ public final class EcsState {
         schema.command("ecs.resumeStarts", FeatureLevel.V3, ResumeStarts.class, TaskFailures::resume);
         schema.tables(SuspectedWorker.TABLE)
                 .command("ecs.suspectWorker", FeatureLevel.V5, SuspectWorker.class, SuspicionEdits::suspect);
+        schema.tables(IdleServer.TABLE)
+                .command(
+                        "ecs.endServiceConnectDrain",
+                        FeatureLevel.V5,
+                        EndServiceConnectDrain.class,
+                        ServiceConnectEdits::endDrain);
         WorkerKeyEdits.declare(schema);
         InventoryEdits.declare(schema);
         WorkerFaults.declare(schema);

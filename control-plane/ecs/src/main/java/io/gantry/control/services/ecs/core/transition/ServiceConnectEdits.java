@@ -2,12 +2,16 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
+import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.command.EndServiceConnectDrain;
 import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.connect.DiscoveryServices;
+import io.gantry.control.services.ecs.core.connect.IdleServer;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Instance;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
@@ -150,17 +154,25 @@ final class ServiceConnectEdits {
         return number == staging.blue() ? new Weights(ALL - production, ALL - test) : Weights.NONE;
     }
 
+    static Reply endDrain(Tx tx, EndServiceConnectDrain command) {
+        Transaction edit = Transaction.of(tx);
+        Task task = edit.taskRows().get(command.task());
+        if (task == null || !IdleServer.mayStop(edit.before, task) || !new ServiceConnectEdits(edit).drains(task)) {
+            return Transaction.refused(Cause.STALE, "Service Connect's drain of the task cannot end now.");
+        }
+        tx.put(IdleServer.TABLE, new IdleServer(task.id()));
+        edit.targets().refresh(task.id());
+        return Transaction.done();
+    }
+
     /** Whether a task that should stop must still finish requests; schedules the end of that. */
     boolean drains(Task task) {
         ServiceKey key = Check.present(task.service(), task.id());
-        ServiceConnectMember connectMember = edit.tx.get(ServiceConnectMember.TABLE, key);
-        Revision revision = connectMember == null ? null : connectMember.revision(task.deployment());
-        if (revision == null
-                || task.last() != Task.Status.RUNNING
-                || !edit.service(key).active()) {
+        Revision revision = ServiceConnectMember.revisionOf(edit.tx, task);
+        if (revision == null || edit.tx.get(IdleServer.TABLE, task.id()) != null) {
             return false;
         }
-        long left = task.times().stoppingAt() + revision.drainMillis() - edit.nowMillis;
+        long left = revision.drainLeftMillis(task, edit.service(key), edit.nowMillis);
         if (left > 0) {
             edit.due(left, EcsDeadline.END_SERVICE_CONNECT_DRAIN, task.id());
         }
