@@ -3,8 +3,6 @@ import type { ResolvedPlacement } from "./fields";
 import { ownerTags } from "./ownership";
 import { saved, step, wait, type Step } from "./steps";
 
-const DEREGISTRATION_SECONDS = 30;
-
 export const INITIAL_BALANCING = {
     /** The ARN of an existing balancer; empty for a new one. */
     balancer: "",
@@ -54,7 +52,7 @@ export function admit(GroupId: string | undefined, port: number | undefined, sou
 
 /** Two target groups, so that any later deployment can shift traffic. */
 function targetGroups(values: Balancing, { placement, prefix, owner, port }: Target): Step[] {
-    return ["BLUE", "GREEN"].flatMap((color) => [
+    return ["BLUE", "GREEN"].map((color) =>
         step(
             "elasticloadbalancing",
             "createTargetGroup",
@@ -65,18 +63,11 @@ function targetGroups(values: Balancing, { placement, prefix, owner, port }: Tar
                 Protocol: "HTTP",
                 Port: port,
                 HealthCheckPath: values.healthPath.trim(),
-                HealthCheckIntervalSeconds: 5,
-                HealthCheckTimeoutSeconds: 4,
-                HealthyThresholdCount: 2,
                 Tags: ownerTags(owner),
             },
             [color, "TargetGroups[0].TargetGroupArn"],
         ),
-        step("elasticloadbalancing", "modifyTargetGroupAttributes", {
-            TargetGroupArn: saved(color),
-            Attributes: [{ Key: "deregistration_delay.timeout_seconds", Value: `${DEREGISTRATION_SECONDS}` }],
-        }),
-    ]);
+    );
 }
 
 const FORWARD: Input<"elasticloadbalancing", "createRule">["Actions"] = [

@@ -36,10 +36,7 @@ final class FailoverLabOnHostsIT {
         port=80
         for name in hello web; do
             group=$(aws elbv2 create-target-group --name $name --protocol HTTP --port 80 --target-type ip --vpc-id $vpc \\
-                --health-check-interval-seconds 5 --health-check-timeout-seconds 2 --healthy-threshold-count 2 \\
                 --query 'TargetGroups[0].TargetGroupArn')
-            aws elbv2 modify-target-group-attributes --target-group-arn $group \\
-                --attributes Key=deregistration_delay.timeout_seconds,Value=5
             aws elbv2 create-listener --load-balancer-arn $balancer --protocol HTTP --port $((port++)) \\
                 --default-actions Type=forward,TargetGroupArn=$group
             $create --service-name $name --desired-count 2 \\
@@ -86,13 +83,12 @@ final class FailoverLabOnHostsIT {
         }
     }
 
-    /** The limits of an example depend on the speed of the machine, so either verdict counts. */
     private static ExperimentResult run(Host client, String file) {
         Result run = client.attempt(Host.gantry("chaos", "run", file, "--json"));
-        assertThat(run.code()).as(run.output()).isIn(0, 1);
+        assertThat(run.code()).as(run.output()).isZero();
         ExperimentResult result = FailoverLabIT.resultOf(run);
         System.out.printf("%s: %s%n", result.name(), result.expectations());
-        assertThat(result.passed()).isEqualTo(run.code() == 0);
+        assertThat(result.passed()).isTrue();
         assertThat(result.faults())
                 .as("requests succeed again")
                 .isNotEmpty()
