@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,5 +104,14 @@ record AwsClient(Api api) {
             throw response.statusCode() == 503 ? new HttpConnection.BusyException(message) : new IOException(message);
         }
         return response.body();
+    }
+
+    /** USER:PASSWORD for the registry. */
+    String registryLogin() throws IOException, InterruptedException {
+        String token = ecr("GetAuthorizationToken", JsonObject.of())
+                .getJsonArray("authorizationData")
+                .getJsonObject(0)
+                .getString("authorizationToken");
+        return new String(Base64.getDecoder().decode(token), StandardCharsets.UTF_8);
     }
 }

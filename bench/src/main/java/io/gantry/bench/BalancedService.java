@@ -57,7 +57,7 @@ final class BalancedService {
         url = URI.create("http://" + client.elb(describe, "DNSName").getFirst());
         api.ask(new ApiRequest(
                 "CreateService",
-                JsonObject.of("serviceName", NAME, "taskDefinition", register(), "desiredCount", 0)
+                JsonObject.of("serviceName", NAME, "taskDefinition", register(IMAGE), "desiredCount", 0)
                         .put(
                                 "loadBalancers",
                                 List.of(Map.of(
@@ -69,8 +69,8 @@ final class BalancedService {
                                         Map.of("subnets", subnets, "securityGroups", List.of(firewall))))));
     }
 
-    private String register() throws IOException {
-        var container = JsonObject.of("name", "main", "image", IMAGE, "command", COMMAND, "memory", MEMORY_MIB)
+    private String register(String image) throws IOException {
+        var container = JsonObject.of("name", "main", "image", image, "command", COMMAND, "memory", MEMORY_MIB)
                 .put("environment", List.of(Map.of("name", "REVISION", "value", Integer.toString(++revision))))
                 .put("portMappings", List.of(Map.of("containerPort", PORT)))
                 .put("dockerLabels", ContainerEngine.LABEL);
@@ -85,8 +85,8 @@ final class BalancedService {
     }
 
     /** Begins to deploy a new revision, and returns what its tasks answer. */
-    String deploy() throws IOException {
-        api.ask(new ApiRequest("UpdateService", JsonObject.of("service", NAME, "taskDefinition", register())));
+    String deploy(String image) throws IOException {
+        api.ask(new ApiRequest("UpdateService", JsonObject.of("service", NAME, "taskDefinition", register(image))));
         return Integer.toString(revision);
     }
 

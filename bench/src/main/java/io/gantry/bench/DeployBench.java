@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
@@ -44,36 +45,56 @@ final class DeployBench implements Callable<Integer> {
             description = "sizes of the service (default: ${DEFAULT-VALUE})")
     private List<Integer> tasks = List.of(2, 20);
 
-    @Option(names = "--no-aws-timing", description = "leave out the baseline that takes six minutes for each size")
+    @Option(
+            names = "--megabytes",
+            split = ",",
+            paramLabel = "N",
+            description = "sizes of the new image; 0 is one that the workers have (default: ${DEFAULT-VALUE})")
+    private List<Integer> megabytes = List.of(0, 500);
+
+    @Option(names = "--no-aws-timing", description = "leave out the baseline that takes six minutes for each case")
     private boolean withoutAwsTiming;
+
+    private record Case(int tasks, int megabytes) {
+        @Override
+        public String toString() {
+            return tasks + " tasks" + (megabytes == 0 ? "" : " of " + megabytes + " MB");
+        }
+    }
 
     private record Deployment(double servingSeconds, double completeSeconds, double failedCalls) {}
 
     private record Loss(double failedCalls, double lastFailureSeconds) {}
 
-    private record Results(Map<Integer, List<Deployment>> deployments, List<Loss> losses) {}
+    private record Results(Map<Case, List<Deployment>> deployments, List<Loss> losses) {}
 
     @Override
     public Integer call() throws Exception {
         Report report = options.report("deploy", "AWS's timing, Docker Swarm, HAProxy");
         Results ours = gantry("fast", options.runs(), SILENCE);
         Results aws = withoutAwsTiming ? new Results(Map.of(), List.of()) : gantry("aws", 1, SILENCE_WITH_AWS_TIMING);
-        for (int count : tasks) {
-            List<Deployment> own = ours.deployments().getOrDefault(count, List.of());
-            List<Deployment> slow = aws.deployments().getOrDefault(count, List.of());
-            add(report, count + " tasks serve, beside AWS's timing", "s", own, slow, Deployment::servingSeconds);
-            add(report, count + " tasks deployed, beside AWS's timing", "s", own, slow, Deployment::completeSeconds);
+        for (Case each : cases()) {
+            List<Deployment> own = ours.deployments().getOrDefault(each, List.of());
+            List<Deployment> slow = aws.deployments().getOrDefault(each, List.of());
+            add(report, each + " serve, beside AWS's timing", "s", own, slow, Deployment::servingSeconds);
+            add(report, each + " deployed, beside AWS's timing", "s", own, slow, Deployment::completeSeconds);
             report.add(
-                    count + " tasks deployed, beside Swarm",
+                    each + " deployed, beside Swarm",
                     "s",
                     own.stream().map(Deployment::completeSeconds).toList(),
-                    swarm(count));
-            add(report, count + " tasks deployed, failed calls", "calls", own, List.of(), Deployment::failedCalls);
+                    swarm(each));
+            add(report, each + " deployed, failed calls", "calls", own, List.of(), Deployment::failedCalls);
         }
         addLosses(report, "AWS's timing", ours.losses(), aws.losses());
         addLosses(report, "HAProxy", ours.losses(), haproxy());
         report.end();
         return 0;
+    }
+
+    private List<Case> cases() {
+        return tasks.stream()
+                .flatMap(count -> megabytes.stream().map(size -> new Case(count, size)))
+                .toList();
     }
 
     private static void addLosses(Report report, String peer, List<Loss> ours, List<Loss> theirs) {
@@ -113,12 +134,14 @@ final class DeployBench implements Callable<Integer> {
                                 BalancedService.PORT,
                                 silence));
             }
-            for (int count : tasks) {
-                scale(service, count);
+            var images = new LargeImages(scratch, api);
+            for (Case each : cases()) {
+                scale(service, each.tasks());
                 for (int run = 0; run < runs; run++) {
+                    String image = each.megabytes() == 0 ? BalancedService.IMAGE : images.next(each.megabytes());
                     results.deployments()
-                            .computeIfAbsent(count, _ -> new ArrayList<>())
-                            .add(deploy(service));
+                            .computeIfAbsent(each, _ -> new ArrayList<>())
+                            .add(deploy(service, image));
                 }
             }
             return results;
@@ -137,9 +160,9 @@ final class DeployBench implements Callable<Integer> {
         });
     }
 
-    private static Deployment deploy(BalancedService service) throws Exception {
+    private static Deployment deploy(BalancedService service, String image) throws Exception {
         var load = new SteadyCalls(service.url);
-        String revision = service.deploy();
+        String revision = service.deploy(image);
         await("the deployment", service::isDeployed);
         double complete = load.seconds();
         List<Call> calls = load.stop();
@@ -198,8 +221,11 @@ final class DeployBench implements Callable<Integer> {
         }
     }
 
-    private List<Double> swarm(int count) throws Exception {
+    private List<Double> swarm(Case measured) throws Exception {
         try (Scratch scratch = options.scratch()) {
+            var registry = new Node(scratch, "registry", List.of());
+            registry.await();
+            var images = new LargeImages(scratch, registry.api());
             var engine = new ContainerEngine(scratch);
             var check = new HealthCheck()
                     .withTest(List.of(
@@ -220,13 +246,19 @@ final class DeployBench implements Callable<Integer> {
                     .withHealthCheck(check)
                     .withLabels(ContainerEngine.LABEL);
             var swarm = new Swarm(
-                    scratch, engine, container, (long) BalancedService.MEMORY_MIB << 20, UpdateOrder.START_FIRST);
-            swarm.scale(count);
+                    scratch,
+                    engine,
+                    container,
+                    (long) BalancedService.MEMORY_MIB << 20,
+                    UpdateOrder.START_FIRST,
+                    images.login);
+            swarm.scale(measured.tasks());
             await("Swarm's tasks", swarm::isDeployed);
             var seconds = new ArrayList<Double>();
             for (int run = 0; run < options.runs(); run++) {
+                String image = measured.megabytes() == 0 ? container.getImage() : images.next(measured.megabytes());
                 long began = System.nanoTime();
-                swarm.update();
+                swarm.update(Objects.requireNonNull(image));
                 await("Swarm's deployment", swarm::isDeployed);
                 seconds.add(Measured.millisSince(began) / 1_000);
             }

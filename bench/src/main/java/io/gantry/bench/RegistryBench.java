@@ -6,14 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -83,11 +81,7 @@ final class RegistryBench implements Callable<Integer> {
     private static Registry logIn(Api api) throws IOException, InterruptedException {
         var client = new AwsClient(api);
         client.ecr("CreateRepository", JsonObject.of("repositoryName", "bench"));
-        String token = client.ecr("GetAuthorizationToken", JsonObject.of())
-                .getJsonArray("authorizationData")
-                .getJsonObject(0)
-                .getString("authorizationToken");
-        return new Registry(api.port(), new String(Base64.getDecoder().decode(token), StandardCharsets.UTF_8));
+        return new Registry(api.port(), client.registryLogin());
     }
 
     /** Unpacks the package, as installing it would start a service. */

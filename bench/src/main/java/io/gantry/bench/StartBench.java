@@ -1,6 +1,7 @@
 package io.gantry.bench;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.api.model.ContainerSpec;
 import com.github.dockerjava.api.model.UpdateOrder;
 import io.vertx.core.json.JsonArray;
@@ -70,7 +71,13 @@ final class StartBench implements Callable<Integer> {
             api.ask(new ApiRequest("DeleteService", named("hello").put("force", true)));
             prepare(api);
             InspectContainerResponse like = warmUp(engine, api);
-            var swarm = new Swarm(scratch, engine, container(engine), (long) MEMORY_MIB << 20, UpdateOrder.STOP_FIRST);
+            var swarm = new Swarm(
+                    scratch,
+                    engine,
+                    container(engine),
+                    (long) MEMORY_MIB << 20,
+                    UpdateOrder.STOP_FIRST,
+                    new AuthConfig());
             for (int count : tasks) {
                 Times times = start(count, like, engine, api, swarm);
                 String what = "%d started, beside ".formatted(count);

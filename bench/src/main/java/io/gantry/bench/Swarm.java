@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.api.model.ContainerSpec;
 import com.github.dockerjava.api.model.LocalNodeState;
 import com.github.dockerjava.api.model.ResourceRequirements;
@@ -40,8 +41,15 @@ final class Swarm {
      * Makes a service without tasks, and a swarm if the engine is in none.
      *
      * @param container whose image is named by its id, as Swarm would ask a registry for others
+     * @param login for the images of later updates
      */
-    Swarm(Scratch scratch, ContainerEngine engine, ContainerSpec container, long memoryBytes, UpdateOrder order) {
+    Swarm(
+            Scratch scratch,
+            ContainerEngine engine,
+            ContainerSpec container,
+            long memoryBytes,
+            UpdateOrder order,
+            AuthConfig login) {
         client = engine.client();
         // All tasks at once, and no time to watch them afterwards.
         updating = new UpdateConfig().withParallelism(AT_ONCE).withOrder(order).withMonitor(1L);
@@ -56,7 +64,7 @@ final class Swarm {
             scratch.atTheEnd(() -> client.leaveSwarmCmd().withForceEnabled(true).exec());
         }
         removeOld();
-        service = client.createServiceCmd(spec()).exec().getId();
+        service = client.createServiceCmd(spec()).withAuthConfig(login).exec().getId();
         scratch.atTheEnd(() -> client.removeServiceCmd(service).exec());
     }
 
@@ -94,6 +102,12 @@ final class Swarm {
     void update() {
         updates++;
         apply();
+    }
+
+    /** The same with another image. */
+    void update(String image) {
+        container.withImage(image);
+        update();
     }
 
     /** Whether exactly the wanted tasks run, all of the latest update. A task runs once it is healthy. */
