@@ -42,7 +42,7 @@ abstract class BalancedSite {
     ElasticLoadBalancingV2Client elb;
     String front;
     String listener;
-    private String vpc;
+    String vpc;
     String address;
 
     /** The tasks admit only the balancer's security group. */
