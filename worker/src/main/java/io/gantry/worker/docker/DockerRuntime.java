@@ -186,7 +186,7 @@ public final class DockerRuntime implements ContainerRuntime {
             DockerConnection.closeQuietly(client);
             throw new IllegalStateException(
                     "no container engine answers; is Docker or Podman running, and may this user"
-                            + " use its socket? (DOCKER_HOST names another one)",
+                            + " use its socket? (DOCKER_HOST names another one) " + DockerErrors.message(noAnswer),
                     noAnswer);
         }
     }
