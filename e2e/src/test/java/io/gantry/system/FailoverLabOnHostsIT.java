@@ -80,15 +80,20 @@ final class FailoverLabOnHostsIT {
 
             aTemplateRunsUnderLoad(client);
             aKeyWithoutFisStopsTasks(client);
+            assertThat(results.values())
+                    .filteredOn(result -> !result.passed())
+                    .as("examples that miss their limits")
+                    .extracting(ExperimentResult::name)
+                    .isEmpty();
         }
     }
 
     private static ExperimentResult run(Host client, String file) {
         Result run = client.attempt(Host.gantry("chaos", "run", file, "--json"));
-        assertThat(run.code()).as(run.output()).isZero();
+        assertThat(run.code()).as(run.output()).isIn(0, 1);
         ExperimentResult result = FailoverLabIT.resultOf(run);
         System.out.printf("%s: %s%n", result.name(), result.expectations());
-        assertThat(result.passed()).isTrue();
+        assertThat(result.passed()).isEqualTo(run.code() == 0);
         assertThat(result.faults())
                 .as("requests succeed again")
                 .isNotEmpty()
