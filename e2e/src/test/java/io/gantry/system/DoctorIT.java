@@ -57,7 +57,8 @@ final class DoctorIT {
             }
             deploy();
 
-            Await.PROCESSES.until("all findings", () -> FINDINGS.stream().allMatch(status()::contains));
+            Await.PROCESSES.value(
+                    "all findings", this::status, printed -> FINDINGS.stream().allMatch(printed::contains));
             assertThat(status()).doesNotContain("ip-10-0-0-2: UDP", "node ip-10-0-0-1: ");
             var worker = workers.getLast().attempt(gantry(workers.getLast(), "doctor"));
             assertThat(worker.output())
@@ -101,6 +102,7 @@ final class DoctorIT {
                     .contains("cgroups: /sys/fs/cgroup lacks the controllers cpu, memory, pids");
         }
         assertThat(first.run(Host.gantry("workers"))).contains(" ip-10-0-0-2 ", " ip-10-0-0-3 ");
+        first.waiveMissingWireGuard("");
     }
 
     private void deploy() {

@@ -60,7 +60,7 @@ final class RealHostsIT {
     @Test
     @Order(1)
     void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() {
-        web.awaitBothTasks();
+        web.spreadTasks();
         Await.slowly(Await.PROCESSES.limit())
                 .until("one holder of the address", () -> web.holders().size() == 1);
         assertThat(web.capture()).contains(WIREGUARD).doesNotContain(PAGE, "HTTP/1", VXLAN);
@@ -187,7 +187,7 @@ final class RealHostsIT {
     @Test
     @Order(8)
     void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
-        web.awaitBothTasks();
+        web.spreadTasks();
         Host.Daemon load = lan.start(
                 "load",
                 "sh",

@@ -59,6 +59,10 @@ class LongevityTest {
             "AWS keeps them until their service is deleted",
             "table cloudformation.events",
             "AWS keeps a stack's events; Gantry stops at 5,000",
+            "table cloudwatch.segments",
+            "AWS keeps hourly metrics for 455 days",
+            "blobs metrics",
+            "those of cloudwatch.segments",
             "heap StackDocuments.cache",
             "a cache that stops at 4 MiB",
             "heap SegmentReader.cache",
@@ -104,6 +108,7 @@ class LongevityTest {
 
         assertStillWorks();
         assertThat(grown).as("the oracle sees growth").containsKey("table taskDefinitions");
+        assertThat(end.get("blobs metrics")).as("about one for each day").isLessThan(DAYS + 10);
         grown.keySet().removeAll(KEPT.keySet());
         assertThat(grown).isEmpty();
     }

@@ -9,6 +9,7 @@ import io.gantry.common.model.Resources;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.BalancerNodeReport;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
@@ -32,7 +33,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 /** A worker that runs tasks, hosts balancers and takes backups, of which every fifth fails. */
 public final class FakeStackWorker implements Outbound {
     private final NetworkPatchReceiver networks =
-            new NetworkPatchReceiver(network -> this.balancers = network.balancers(), _ -> {});
+            new NetworkPatchReceiver(network -> serve(network.balancers()), _ -> {});
     public static final String LOG_GROUP = "/ecs/web";
 
     /** The latest credentials of each running task's role. */
@@ -118,6 +119,22 @@ public final class FakeStackWorker implements Outbound {
         if (!reports.isEmpty()) {
             node.submit(new Targets.ReportHealth(reports));
         }
+    }
+
+    /** Its balancers have no requests, so a draining target is idle at once. */
+    private void serve(List<BalancerNode> desired) {
+        balancers = desired;
+        List<BalancerNodeReport> reports = desired.stream()
+                .map(each -> new BalancerNodeReport(
+                        each.id(),
+                        null,
+                        each.config().targetGroups().stream()
+                                .flatMap(group -> group.targets().stream())
+                                .filter(target -> target.draining())
+                                .map(target -> TargetReport.idle(target.key()))
+                                .toList()))
+                .toList();
+        session.received(new AcsMessage.GantryBalancerMessage(reports));
     }
 
     @Override
