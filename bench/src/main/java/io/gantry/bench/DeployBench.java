@@ -113,6 +113,7 @@ final class DeployBench implements Callable<Integer> {
 
     private Results gantry(String timing, int runs, Duration silence) throws Exception {
         try (Scratch scratch = options.scratch()) {
+            LargeImages.removeAtTheEnd(scratch);
             var engine = new ContainerEngine(scratch);
             Api api = LocalInstallation.start(scratch, List.of("GANTRY_TIMING=" + timing), "quickstart", 1, 2, "docker")
                     .api();
@@ -223,6 +224,7 @@ final class DeployBench implements Callable<Integer> {
 
     private List<Double> swarm(Case measured) throws Exception {
         try (Scratch scratch = options.scratch()) {
+            LargeImages.removeAtTheEnd(scratch);
             var registry = new Node(scratch, "registry", List.of());
             registry.await();
             var images = new LargeImages(scratch, registry.api());

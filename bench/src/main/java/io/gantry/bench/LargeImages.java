@@ -3,10 +3,12 @@ package io.gantry.bench;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Images of BusyBox and random bytes, which are only in an installation's registry until a task needs them. */
 final class LargeImages {
+    private static final String NAME = "gantry-bench-large";
     private static final String PUSH = """
         cd "$0"; export DOCKER_CONFIG=$PWD
         mkdir -p root/bin; cp /bin/busybox root/bin; head -c "$1"MB /dev/urandom >root/data
@@ -25,14 +27,13 @@ final class LargeImages {
         this.scratch = scratch;
 
         var client = new AwsClient(api);
-        repository = client.ecr("CreateRepository", JsonObject.of("repositoryName", "large"))
+        repository = client.ecr("CreateRepository", JsonObject.of("repositoryName", NAME))
                 .getJsonObject("repository")
                 .getString("repositoryUri");
         login = new AuthConfig()
                 .withRegistryAddress(repository.substring(0, repository.indexOf('/')))
                 .withUsername("AWS")
                 .withPassword(client.registryLogin().replaceFirst("^AWS:", ""));
-        scratch.atTheEnd(this::removePulled);
     }
 
     /** Pushes a new image, which shares no layer with the others, and returns its name. */
@@ -49,12 +50,15 @@ final class LargeImages {
         return image;
     }
 
-    private void removePulled() {
-        try {
-            scratch.output(
-                    List.of("sh", "-c", "docker images -q \"$0\" | sort -u | xargs -r docker rmi -f", repository));
-        } catch (IOException failure) {
-            System.err.println("Images of " + repository + " are left: " + failure.getMessage());
-        }
+    /** Call it before anything that runs containers, which then ends first. */
+    static void removeAtTheEnd(Scratch scratch) {
+        scratch.atTheEnd(() -> {
+            try {
+                scratch.output(
+                        List.of("sh", "-c", "docker images -q \"*/$0\" | sort -u | xargs -r docker rmi -f", NAME));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
     }
 }
